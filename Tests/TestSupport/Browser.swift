@@ -5,9 +5,9 @@ import Foundation
 import Glibc
 
 /// A browser of a test's own. It ends with its last reference.
-public final class Browser {
+package final class Browser {
     /// Chromium on this machine, or nil.
-    public static let executable: String? = {
+    package static let executable: String? = {
         if let named = ProcessInfo.processInfo.environment["CHROMIUM"] { return named }
         // The first is Chromium without its user interface, and starts with less than half of the work.
         let paths = ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium", "/usr/bin/chromium-browser"]
@@ -25,10 +25,10 @@ public final class Browser {
     private var lastID: Int64 = 0
 
     /// What every page of this browser complained of: uncaught errors, console errors and warnings, refused resources.
-    public private(set) var complaints: [String] = []
+    package private(set) var complaints: [String] = []
 
     /// Starts it.
-    public init() throws {
+    package init() throws {
         guard let executable = Browser.executable else { throw TestSupportError("there is no chromium here") }
         let arguments = [
             "--headless=new", "--remote-debugging-pipe", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
@@ -157,7 +157,7 @@ public final class Browser {
 }
 
 /// A page in a browser.
-public final class BrowserPage {
+package final class BrowserPage {
     private let browser: Browser
     private let session: String
 
@@ -166,7 +166,7 @@ public final class BrowserPage {
     /// - Parameters:
     ///   - width: of the window, in pixels.
     ///   - isDark: what the page learns of its reader's wish.
-    public init(in browser: Browser, width: Int = 1400, height: Int = 900, isDark: Bool = false) throws {
+    package init(in browser: Browser, width: Int = 1400, height: Int = 900, isDark: Bool = false) throws {
         self.browser = browser
         let target = try browser.call("Target.createTarget", ["url": "about:blank"])
         let attached = try browser.call(
@@ -183,28 +183,28 @@ public final class BrowserPage {
     }
 
     /// Goes to a file and waits until it is there whole.
-    public func open(path: String) throws {
+    package func open(path: String) throws {
         let result = try call("Page.navigate", ["url": "file://\(path)"])
         if let error = result["errorText"]?.text { throw TestSupportError("\(path): \(error)") }
         try wait(until: "location.protocol === 'file:' && document.readyState === 'complete'")
     }
 
     /// Goes to a page of a server and waits until it is there whole.
-    public func open(url: String) throws {
+    package func open(url: String) throws {
         let result = try call("Page.navigate", ["url": url])
         if let error = result["errorText"]?.text { throw TestSupportError("\(url): \(error)") }
         try wait(until: "location.protocol === 'http:' && document.readyState === 'complete'")
     }
 
     /// Changes the window's size.
-    public func resize(width: Int, height: Int) throws {
+    package func resize(width: Int, height: Int) throws {
         try call(
             "Emulation.setDeviceMetricsOverride",
             ["width": width, "height": height, "deviceScaleFactor": 1, "mobile": false])
     }
 
     /// What media queries see: `screen` or `print`, light or dark.
-    public func setMedia(_ media: String, isDark: Bool) throws {
+    package func setMedia(_ media: String, isDark: Bool) throws {
         try call(
             "Emulation.setEmulatedMedia",
             [
@@ -215,7 +215,7 @@ public final class BrowserPage {
 
     /// The value of a JavaScript expression, as JSON has it.
     @discardableResult
-    public func evaluate(_ expression: String) throws -> JSONMeaning {
+    package func evaluate(_ expression: String) throws -> JSONMeaning {
         let result = try call(
             "Runtime.evaluate", ["expression": expression, "returnByValue": true, "awaitPromise": true])
         if let details = result["exceptionDetails"] {
@@ -226,10 +226,10 @@ public final class BrowserPage {
     }
 
     /// The text that a JavaScript expression gives.
-    public func text(_ expression: String) throws -> String? { try evaluate(expression).text }
+    package func text(_ expression: String) throws -> String? { try evaluate(expression).text }
 
     /// Waits until a JavaScript expression is true.
-    public func wait(until expression: String) throws {
+    package func wait(until expression: String) throws {
         let isSo = try poll(within: Browser.patience, every: .milliseconds(20)) {
             try evaluate(expression) == .boolean(true)
         }
@@ -237,19 +237,19 @@ public final class BrowserPage {
     }
 
     /// Moves the mouse there, in pixels of the window.
-    public func point(x: Double, y: Double) throws {
+    package func point(x: Double, y: Double) throws {
         try call("Input.dispatchMouseEvent", ["type": "mouseMoved", "x": x, "y": y])
     }
 
     /// Clicks there.
-    public func click(x: Double, y: Double) throws {
+    package func click(x: Double, y: Double) throws {
         for type in ["mousePressed", "mouseReleased"] {
             try call("Input.dispatchMouseEvent", ["type": type, "x": x, "y": y, "button": "left", "clickCount": 1])
         }
     }
 
     /// Presses a key by its DOM name, like `ArrowRight`.
-    public func press(_ key: String, shift: Bool = false) throws {
+    package func press(_ key: String, shift: Bool = false) throws {
         var event: [String: Any] = ["key": key, "code": key, "modifiers": shift ? 8 : 0]
         // What a browser does by itself with a key follows from these.
         let meanings: [String: (code: Int, text: String?)] = [
@@ -267,16 +267,16 @@ public final class BrowserPage {
     }
 
     /// Types text where the focus is.
-    public func type(_ text: String) throws { try call("Input.insertText", ["text": text]) }
+    package func type(_ text: String) throws { try call("Input.insertText", ["text": text]) }
 
     /// The page as PNG bytes, all of it when `isWhole`, else what the window shows.
-    public func picture(isWhole: Bool = true) throws -> Data {
+    package func picture(isWhole: Bool = true) throws -> Data {
         let result = try call("Page.captureScreenshot", ["format": "png", "captureBeyondViewport": isWhole])
         return Data(base64Encoded: result["data"]?.text ?? "") ?? Data()
     }
 
     /// The page as a printer would get it, as PDF bytes.
-    public func printed() throws -> Data {
+    package func printed() throws -> Data {
         try call("Emulation.setEmulatedMedia", ["media": "", "features": []])
         let result = try call("Page.printToPDF", ["preferCSSPageSize": true, "printBackground": false])
         return Data(base64Encoded: result["data"]?.text ?? "") ?? Data()

@@ -3,11 +3,11 @@
 import Foundation
 
 /// A captured conversation.
-public struct CaptureFile: Sendable {
+package struct CaptureFile: Sendable {
     /// One line.
-    public struct Event: Sendable {
+    package struct Event: Sendable {
         /// The opening, the end or a frame.
-        public enum Content: Hashable, Sendable {
+        package enum Content: Hashable, Sendable {
             case open
             /// The side ended its direction.
             case end
@@ -16,22 +16,22 @@ public struct CaptureFile: Sendable {
         }
 
         /// The line's number, from 1.
-        public var line: Int
+        package var line: Int
         /// The connection's name.
-        public var connection: String
+        package var connection: String
         /// Whether it went toward the server.
-        public var toServer: Bool
+        package var toServer: Bool
         /// What happened.
-        public var content: Content
+        package var content: Content
     }
 
     /// All lines.
-    public let events: [Event]
+    package let events: [Event]
 
     /// Loads the file at `path`.
     ///
     /// - Throws: `TestSupportError` with the line that is not understood.
-    public init(path: String) throws {
+    package init(path: String) throws {
         struct Line: Decodable {
             var conn: String
             var dir: String

@@ -1,22 +1,22 @@
 // HTTP as a test sees it: what is sent is up to the test, byte for byte; what comes back is one whole answer.
 
 /// One answer of an HTTP server.
-public struct HTTPAnswer: Sendable {
+package struct HTTPAnswer: Sendable {
     /// The number of the status line.
-    public var status: Int
+    package var status: Int
     /// Header fields by their names in lower case.
-    public var fields: [String: String]
+    package var fields: [String: String]
     /// The body, as long as Content-Length says.
-    public var body: [UInt8]
+    package var body: [UInt8]
     /// The body as text.
-    public var text: String { String(decoding: body, as: UTF8.self) }
+    package var text: String { String(decoding: body, as: UTF8.self) }
 }
 
 extension RawConnection {
     /// Sends `GET path` over a new connection that is closed afterwards.
     ///
     /// Repeats the request while the response is 429, because a test that polls exceeds a node's rate limit on a fast machine.
-    public static func get(_ path: String, port: UInt16) throws -> HTTPAnswer {
+    package static func get(_ path: String, port: UInt16) throws -> HTTPAnswer {
         var answer = try RawConnection(port: port).get(path)
         try poll(every: .milliseconds(50)) {
             if answer.status == 429 { answer = try RawConnection(port: port).get(path) }
@@ -26,7 +26,7 @@ extension RawConnection {
     }
 
     /// Asks `GET path` and waits for the answer.
-    public func get(_ path: String) throws -> HTTPAnswer {
+    package func get(_ path: String) throws -> HTTPAnswer {
         try send("GET \(path) HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n")
         return try receiveHTTP()
     }
@@ -35,7 +35,7 @@ extension RawConnection {
     ///
     /// - Parameter isHead: it answers HEAD, and has no body whatever its length says.
     /// - Throws: `TestSupportError` when it is none, or is not whole within `limit`.
-    public func receiveHTTP(isHead: Bool = false, within limit: Duration = patience) throws -> HTTPAnswer {
+    package func receiveHTTP(isHead: Bool = false, within limit: Duration = patience) throws -> HTTPAnswer {
         let head = try receive(through: "\r\n\r\n", within: limit)
         var lines = head.split(separator: "\r\n").map(String.init)
         let words = lines.removeFirst().split(separator: " ", maxSplits: 2)
@@ -53,7 +53,7 @@ extension RawConnection {
     }
 
     /// Reads everything until the peer closes, as text.
-    public func receiveToEnd(within limit: Duration = patience) throws -> String {
+    package func receiveToEnd(within limit: Duration = patience) throws -> String {
         let deadline = ContinuousClock.now + limit
         while !hasClosed {
             if !receiveSome(until: deadline) { throw TestSupportError("still open after \(limit)") }
@@ -63,7 +63,7 @@ extension RawConnection {
     }
 
     /// Reads text up to and with `end`, for event streams.
-    public func receive(through end: String, within limit: Duration = patience) throws -> String {
+    package func receive(through end: String, within limit: Duration = patience) throws -> String {
         let wanted = Array(end.utf8)
         let deadline = ContinuousClock.now + limit
         var searched = 0

@@ -2,7 +2,7 @@
 // bare integer keys of RocketMQ's legacy dialect (protocol.md 3.2 rule 5).
 
 /// A JSON value whose equality is meaning: members compare without order.
-public enum JSONMeaning: Hashable, Sendable {
+package enum JSONMeaning: Hashable, Sendable {
     case null
     case boolean(Bool)
     /// The digits as written.
@@ -14,12 +14,12 @@ public enum JSONMeaning: Hashable, Sendable {
     /// Reads a whole text.
     ///
     /// - Throws: `TestSupportError` with the offset when it is no JSON.
-    public init(_ text: String) throws {
+    package init(_ text: String) throws {
         try self.init(Array(text.utf8))
     }
 
     /// Reads a whole text of UTF-8 bytes.
-    public init(_ bytes: [UInt8]) throws {
+    package init(_ bytes: [UInt8]) throws {
         var reader = Reader(bytes: bytes)
         self = try reader.value()
         reader.skipSpace()
@@ -27,12 +27,12 @@ public enum JSONMeaning: Hashable, Sendable {
     }
 
     /// The member called `name`, or nil when this is no object or has none.
-    public subscript(name: String) -> JSONMeaning? {
+    package subscript(name: String) -> JSONMeaning? {
         if case .object(let members) = self { members[name] } else { nil }
     }
 
     /// The text of a string or the digits of a number.
-    public var text: String? {
+    package var text: String? {
         switch self {
         case .string(let text), .number(let text): text
         default: nil
@@ -40,22 +40,22 @@ public enum JSONMeaning: Hashable, Sendable {
     }
 
     /// The number as an integer.
-    public var integer: Int64? {
+    package var integer: Int64? {
         if case .number(let digits) = self { Int64(digits) } else { nil }
     }
 
     /// The elements of an array, else nothing.
-    public var elements: [JSONMeaning] {
+    package var elements: [JSONMeaning] {
         if case .array(let elements) = self { elements } else { [] }
     }
 
     /// The members of an object, else nothing.
-    public var members: [String: JSONMeaning] {
+    package var members: [String: JSONMeaning] {
         if case .object(let members) = self { members } else { [:] }
     }
 
     /// The same value with every array sorted: for bodies whose arrays are sets (topic lists, brokers, queues).
-    public var withoutArrayOrder: JSONMeaning {
+    package var withoutArrayOrder: JSONMeaning {
         switch self {
         case .array(let elements): .array(elements.map(\.withoutArrayOrder).sorted { $0.sortKey < $1.sortKey })
         case .object(let members): .object(members.mapValues(\.withoutArrayOrder))

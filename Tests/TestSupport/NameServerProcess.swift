@@ -1,11 +1,11 @@
 // One `hearsay serve` on a free port of loopback.
 
 /// A NameServer node under test; dies with its last reference (its connections hold one).
-public final class NameServerProcess: Sendable {
+package final class NameServerProcess: Sendable {
     /// The process, for signals, logs and its directory.
-    public let process: NodeProcess
+    package let process: NodeProcess
     /// The port it serves.
-    public let port: UInt16
+    package let port: UInt16
 
     /// Starts a node and waits until it serves.
     ///
@@ -14,7 +14,7 @@ public final class NameServerProcess: Sendable {
     ///     where to listen and where the KV file is; with none it runs on its defaults.
     ///   - directory: that of an earlier life, to start the same node again.
     /// - Throws: `TestSupportError` when the node does not come up.
-    public convenience init(
+    package convenience init(
         _ properties: KeyValuePairs<String, String> = [:], directory: TemporaryDirectory = TemporaryDirectory()
     ) throws {
         var arguments = ["serve", "--listen", "127.0.0.1:0"]
@@ -44,10 +44,10 @@ public final class NameServerProcess: Sendable {
     }
 
     /// The node's home, working directory and place of its files.
-    public var directory: TemporaryDirectory { process.directory }
+    package var directory: TemporaryDirectory { process.directory }
 
     /// Opens a connection that keeps the node alive.
-    public func connect() throws -> RawConnection {
+    package func connect() throws -> RawConnection {
         let connection = try RawConnection(port: port)
         connection.keepAlive = self
         return connection

@@ -5,17 +5,17 @@ import Foundation
 import Glibc
 
 /// A child process of the test.
-public final class NodeProcess: Sendable {
+package final class NodeProcess: Sendable {
     /// How a process ended.
-    public enum Ending: Hashable, Sendable {
+    package enum Ending: Hashable, Sendable {
         case exit(Int32)
         case signal(Int32)
     }
 
     /// The process's home and working directory.
-    public let directory: TemporaryDirectory
+    package let directory: TemporaryDirectory
     /// The process number; a number of the past once `ending` is known.
-    public let pid: pid_t
+    package let pid: pid_t
     private let state: ChildState
     private let command: String
 
@@ -26,7 +26,7 @@ public final class NodeProcess: Sendable {
     ///   - environment: added to (and overriding) this process's environment; `HOME` is the temporary directory.
     ///   - directory: an existing temporary directory to run in, e.g. that of an earlier life of the same node.
     /// - Throws: `TestSupportError` when there is nothing to run at `executable`.
-    public init(
+    package init(
         _ executable: String, arguments: [String] = [], environment: [String: String] = [:],
         directory: TemporaryDirectory = TemporaryDirectory()
     ) throws {
@@ -71,18 +71,18 @@ public final class NodeProcess: Sendable {
     }
 
     /// The lines of standard output so far.
-    public var outputLines: [String] { state.read(\.lines) }
+    package var outputLines: [String] { state.read(\.lines) }
 
     /// All of standard error so far.
-    public var errorText: String { text(of: directory.file("stderr.log")) ?? "" }
+    package var errorText: String { text(of: directory.file("stderr.log")) ?? "" }
 
     /// How the process ended, or nil while it runs.
-    public var ending: Ending? { state.read(\.ending) }
+    package var ending: Ending? { state.read(\.ending) }
 
     /// Waits for a line of standard output, past or to come, for which `match` gives a value, and answers the value.
     ///
     /// - Throws: `TestSupportError` with everything the process wrote, when it ends or `limit` passes without one.
-    public func line<Value>(within limit: Duration = .seconds(20), _ match: (String) -> Value?) throws -> Value {
+    package func line<Value>(within limit: Duration = .seconds(20), _ match: (String) -> Value?) throws -> Value {
         var found: Value?
         _ = state.wait(within: limit) { state in
             found = state.lines.lazy.compactMap(match).first
@@ -93,20 +93,20 @@ public final class NodeProcess: Sendable {
     }
 
     /// Sends `signal`, unless the process has ended (its number may be someone else's by now).
-    public func signal(_ signal: Int32) {
+    package func signal(_ signal: Int32) {
         state.send(signal)
     }
 
     /// Waits for the end of the process and of its standard output.
     ///
     /// - Throws: `TestSupportError` when it still runs after `limit`.
-    public func waitForExit(within limit: Duration = .seconds(20)) throws -> Ending {
+    package func waitForExit(within limit: Duration = .seconds(20)) throws -> Ending {
         if state.wait(within: limit, { $0.ending != nil && $0.outputEnded }), let ending { return ending }
         throw TestSupportError("\(command) still runs after \(limit)\nstdout: \(outputLines)\nstderr: \(errorText)")
     }
 
     /// SIGTERM, then `waitForExit`.
-    public func terminate(within limit: Duration = .seconds(20)) throws -> Ending {
+    package func terminate(within limit: Duration = .seconds(20)) throws -> Ending {
         signal(SIGTERM)
         return try waitForExit(within: limit)
     }

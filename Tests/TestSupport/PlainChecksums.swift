@@ -1,7 +1,7 @@
 // The textbook forms of the checksums and of a zlib stream, as a second opinion on libdeflate.
 
 /// CRC-32 with the zlib polynomial, by a table of 256 entries.
-public func plainCRC32(_ bytes: [UInt8]) -> UInt32 {
+package func plainCRC32(_ bytes: [UInt8]) -> UInt32 {
     var value: UInt32 = 0xffff_ffff
     for byte in bytes {
         let index = (value ^ UInt32(byte)) & 0xff
@@ -20,7 +20,7 @@ private let crcTable: [UInt32] = (0..<256).map { index in
 }
 
 /// Adler-32.
-public func plainAdler32(_ bytes: [UInt8]) -> UInt32 {
+package func plainAdler32(_ bytes: [UInt8]) -> UInt32 {
     var low: UInt32 = 1
     var high: UInt32 = 0
     for byte in bytes {
@@ -31,7 +31,7 @@ public func plainAdler32(_ bytes: [UInt8]) -> UInt32 {
 }
 
 /// A valid zlib stream of `bytes` without any compression: stored blocks only (RFC 1950, 1951).
-public func storedZlibStream(_ bytes: [UInt8]) -> [UInt8] {
+package func storedZlibStream(_ bytes: [UInt8]) -> [UInt8] {
     var stream: [UInt8] = [0x78, 0x01]
     var rest = bytes[...]
     repeat {
@@ -45,7 +45,7 @@ public func storedZlibStream(_ bytes: [UInt8]) -> [UInt8] {
 }
 
 /// The bytes of a hexadecimal text; white space is skipped, anything else traps.
-public func bytes(hex: String) -> [UInt8] {
+package func bytes(hex: String) -> [UInt8] {
     let digits = hex.filter { !$0.isWhitespace }.map { character -> UInt8 in
         guard let digit = character.hexDigitValue else { preconditionFailure("no hex digit: \(character)") }
         return UInt8(digit)

@@ -8,7 +8,7 @@ import Glibc
 ///   - limit: how long to ask at most; the default allows for a machine busy with several test processes.
 ///   - interval: the pause between two questions.
 @discardableResult
-public func poll(
+package func poll(
     within limit: Duration = .seconds(10), every interval: Duration = .milliseconds(5),
     until condition: () throws -> Bool
 ) rethrows -> Bool {
@@ -21,7 +21,7 @@ public func poll(
 }
 
 /// Blocks this thread for `duration`. For the rhythm of a test's own traffic, never for "long enough by now".
-public func pause(_ duration: Duration) {
+package func pause(_ duration: Duration) {
     var wanted = duration.timespec
     var rest = wanted
     while nanosleep(&wanted, &rest) != 0 && errno == EINTR { wanted = rest }

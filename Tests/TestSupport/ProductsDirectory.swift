@@ -3,13 +3,13 @@
 import Foundation
 
 /// The build products of the running test bundle.
-public enum ProductsDirectory {
+package enum ProductsDirectory {
     /// The directory that holds the executables, e.g. `.build/debug`.
     ///
     /// `HEARSAY_PRODUCTS` overrides it. Otherwise the search starts at the running test executable (which stands
     /// beside the products, also with `--scratch-path` and sanitizers) and at the bundle named on the command line
     /// (when a runner has loaded it), and goes upwards to the first directory with a `hearsay` in it.
-    public static let path: String = {
+    package static let path: String = {
         if let override = ProcessInfo.processInfo.environment["HEARSAY_PRODUCTS"] { return override }
         var starts = [(try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""]
         starts += CommandLine.arguments.filter { $0.contains(".xctest") }
@@ -30,7 +30,7 @@ public enum ProductsDirectory {
     }()
 
     /// The path of the executable called `name`.
-    public static func executable(_ name: String) -> String {
+    package static func executable(_ name: String) -> String {
         path + "/" + name
     }
 }

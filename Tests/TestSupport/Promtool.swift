@@ -1,19 +1,19 @@
 import Foundation
 
 /// Prometheus's checker of metrics and rules, where it is installed (Debian's package prometheus).
-public enum Promtool {
+package enum Promtool {
     private static let path = "/usr/bin/promtool"
 
     /// Whether it can be run.
-    public static var isInstalled: Bool { FileManager.default.isExecutableFile(atPath: path) }
+    package static var isInstalled: Bool { FileManager.default.isExecutableFile(atPath: path) }
 
     /// What a test says that is left out without it.
-    public static let remark = "needs Debian's package prometheus"
+    package static let remark = "needs Debian's package prometheus"
 
     /// Runs it, with `input` to read.
     ///
     /// - Throws: `TestSupportError` with its words when it finds anything wrong.
-    public static func check(_ arguments: [String], input: String = "") throws {
+    package static func check(_ arguments: [String], input: String = "") throws {
         let process = Process()
         process.executableURL = URL(fileURLWithPath: path)
         process.arguments = arguments

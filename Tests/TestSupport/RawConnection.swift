@@ -4,12 +4,12 @@
 import Glibc
 
 /// A blocking TCP connection on loopback.
-public final class RawConnection {
+package final class RawConnection {
     /// What a test allows before it calls an answer missing; generous, since only failures wait for it.
-    public static let patience = Duration.seconds(60)
+    package static let patience = Duration.seconds(60)
 
     /// Held as long as this connection, e.g. the process at the other end.
-    public var keepAlive: AnyObject?
+    package var keepAlive: AnyObject?
 
     private var descriptor: Int32
     /// What has come and was not taken yet.
@@ -21,7 +21,7 @@ public final class RawConnection {
     /// Connects to `host` (an IPv4 address) and `port`; `source` is another address of loopback to connect from.
     ///
     /// - Throws: `TestSupportError` when the connection is refused.
-    public init(host: String = "127.0.0.1", port: UInt16, from source: String? = nil) throws {
+    package init(host: String = "127.0.0.1", port: UInt16, from source: String? = nil) throws {
         descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         precondition(descriptor >= 0, "socket: errno \(errno)")
         if let source {
@@ -67,24 +67,24 @@ public final class RawConnection {
     var fileDescriptor: Int32 { descriptor }
 
     /// A different number for every call on this connection, starting at 1.
-    public func nextOpaque() -> Int32 {
+    package func nextOpaque() -> Int32 {
         opaque += 1
         return opaque
     }
 
     /// Closes both directions now. Closing twice is harmless.
-    public func close() {
+    package func close() {
         if descriptor >= 0 { Glibc.close(descriptor) }
         descriptor = -1
     }
 
     /// Ends our direction only, so that the peer's own close can be awaited with `expectClose`.
-    public func closeWriting() {
+    package func closeWriting() {
         shutdown(descriptor, Int32(SHUT_WR))
     }
 
     /// Closes with a reset instead of an orderly end.
-    public func reset() {
+    package func reset() {
         var lingerNot = linger(l_onoff: 1, l_linger: 0)
         setsockopt(descriptor, SOL_SOCKET, SO_LINGER, &lingerNot, socklen_t(MemoryLayout<linger>.size))
         close()
@@ -93,7 +93,7 @@ public final class RawConnection {
     /// Sends all of `bytes`.
     ///
     /// - Throws: `TestSupportError` when the peer has closed, or takes nothing within `patience`.
-    public func send(_ bytes: [UInt8]) throws {
+    package func send(_ bytes: [UInt8]) throws {
         var sent = 0
         while sent < bytes.count {
             guard wait(for: POLLOUT, within: Self.patience) else {
@@ -112,7 +112,7 @@ public final class RawConnection {
     /// `limit`.
     ///
     /// - Throws: `TestSupportError` when the peer has closed.
-    public func sendUntilStuck(_ bytes: [UInt8], for limit: Duration) throws -> Int {
+    package func sendUntilStuck(_ bytes: [UInt8], for limit: Duration) throws -> Int {
         var sent = 0
         while sent < bytes.count, wait(for: POLLOUT, within: limit) {
             let count = bytes[sent...].withUnsafeBytes {
@@ -125,14 +125,14 @@ public final class RawConnection {
     }
 
     /// Sends `text` as UTF-8.
-    public func send(_ text: String) throws {
+    package func send(_ text: String) throws {
         try send(Array(text.utf8))
     }
 
     /// Reads exactly one frame.
     ///
     /// - Throws: `TestSupportError` when the connection closes or `limit` passes before it is whole, or it is none.
-    public func receiveFrame(within limit: Duration = patience) throws -> RawFrame {
+    package func receiveFrame(within limit: Duration = patience) throws -> RawFrame {
         let deadline = ContinuousClock.now + limit
         while true {
             if let frame = try takeFrame() { return frame }
@@ -157,7 +157,7 @@ public final class RawConnection {
     /// Waits for the peer's close, by an end of stream or a reset.
     ///
     /// - Throws: `TestSupportError` when bytes arrive instead, or nothing within `limit`.
-    public func expectClose(within limit: Duration = patience) throws {
+    package func expectClose(within limit: Duration = patience) throws {
         let deadline = ContinuousClock.now + limit
         while !ended {
             if !received.isEmpty { throw TestSupportError("bytes instead of a close: \(received.prefix(200))") }
@@ -167,7 +167,7 @@ public final class RawConnection {
     }
 
     /// Waits until the peer has closed, ignoring bytes before that; answers whether it has.
-    public func closes(within limit: Duration) -> Bool {
+    package func closes(within limit: Duration) -> Bool {
         let deadline = ContinuousClock.now + limit
         while !ended && receiveSome(until: deadline) { received.removeAll() }
         return ended
@@ -176,7 +176,7 @@ public final class RawConnection {
     /// Proves that neither bytes nor a close arrive for `duration`.
     ///
     /// - Throws: `TestSupportError` with what came.
-    public func expectSilence(for duration: Duration) throws {
+    package func expectSilence(for duration: Duration) throws {
         let deadline = ContinuousClock.now + duration
         if received.isEmpty && !ended { _ = receiveSome(until: deadline) }
         if !received.isEmpty { throw TestSupportError("bytes instead of silence: \(received.prefix(200))") }

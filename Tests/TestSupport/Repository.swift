@@ -3,11 +3,11 @@
 import Foundation
 
 /// The repository whose tests run.
-public enum Repository {
+package enum Repository {
     /// Its folder, without a slash at the end.
-    public static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+    package static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .deletingLastPathComponent().path
 
     /// Where a file or folder is, by its path from the root.
-    public static func path(_ relative: String) -> String { root + "/" + relative }
+    package static func path(_ relative: String) -> String { root + "/" + relative }
 }

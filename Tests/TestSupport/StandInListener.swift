@@ -5,17 +5,17 @@ import Foundation
 import Glibc
 
 /// A listening socket on loopback that collects the frames of all its connections.
-public final class StandInListener {
+package final class StandInListener {
     /// The port the system chose.
-    public let port: UInt16
+    package let port: UInt16
     private let descriptor: Int32
     private var connections: [RawConnection] = []
 
     /// `127.0.0.1:port`, as a broker would register it.
-    public var address: String { "127.0.0.1:\(port)" }
+    package var address: String { "127.0.0.1:\(port)" }
 
     /// Listens on a free port of 127.0.0.1; traps when the machine refuses.
-    public init() {
+    package init() {
         let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         var own = sockaddr_in(host: "127.0.0.1", port: 0)
         var size = socklen_t(MemoryLayout<sockaddr_in>.size)
@@ -37,13 +37,13 @@ public final class StandInListener {
     /// The next frame from any connection.
     ///
     /// - Throws: `TestSupportError` when none is whole within `limit`.
-    public func receiveFrame(within limit: Duration = RawConnection.patience) throws -> RawFrame {
+    package func receiveFrame(within limit: Duration = RawConnection.patience) throws -> RawFrame {
         if let frame = try nextFrame(within: limit) { return frame }
         throw TestSupportError("no frame for \(address) within \(limit), \(connections.count) connections")
     }
 
     /// Proves that no frame arrives for `duration`.
-    public func expectSilence(for duration: Duration) throws {
+    package func expectSilence(for duration: Duration) throws {
         if let frame = try nextFrame(within: duration) {
             throw TestSupportError("\(address) received \(frame.headerText)")
         }

@@ -2,12 +2,12 @@ import Foundation
 import Glibc
 
 /// A fresh directory that goes away with its last reference.
-public final class TemporaryDirectory: Sendable {
+package final class TemporaryDirectory: Sendable {
     /// The absolute path, without a trailing slash.
-    public let path: String
+    package let path: String
 
     /// Makes the directory under the system's temporary directory; traps when the machine refuses.
-    public init() {
+    package init() {
         let parent = ProcessInfo.processInfo.environment["TMPDIR"] ?? "/tmp"
         var template = Array((parent + "/hearsay-test-XXXXXX").utf8CString)
         precondition(mkdtemp(&template) != nil, "mkdtemp under \(parent): errno \(errno)")
@@ -19,24 +19,24 @@ public final class TemporaryDirectory: Sendable {
     }
 
     /// The path of `name` inside.
-    public func file(_ name: String) -> String {
+    package func file(_ name: String) -> String {
         path + "/" + name
     }
 
     /// Writes `text` to `name` inside and answers the path.
     @discardableResult
-    public func write(_ text: String, to name: String) throws -> String {
+    package func write(_ text: String, to name: String) throws -> String {
         try Data(text.utf8).write(to: URL(fileURLWithPath: file(name)))
         return file(name)
     }
 }
 
 /// The bytes of the file at `path`, or nil when it cannot be read.
-public func contents(of path: String) -> [UInt8]? {
+package func contents(of path: String) -> [UInt8]? {
     FileManager.default.contents(atPath: path).map(Array.init)
 }
 
 /// The file at `path` as text, or nil when it cannot be read.
-public func text(of path: String) -> String? {
+package func text(of path: String) -> String? {
     contents(of: path).map { String(decoding: $0, as: UTF8.self) }
 }

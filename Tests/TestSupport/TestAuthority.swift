@@ -2,13 +2,13 @@ import COpenSSL
 import SecureTransport
 
 /// Issues certificates in this process, so that none in the repository can expire and no private key lies in it.
-public final class TestAuthority {
+package final class TestAuthority {
     private let name: String
     private let key = TestAuthority.makeKey()
     private let certificate: OpaquePointer
 
     /// A new authority.
-    public init(_ name: String) {
+    package init(_ name: String) {
         self.name = name
         certificate = TestAuthority.sign(
             subject: name, key: key, issuer: nil, issuerKey: key, days: 30, names: nil)
@@ -22,7 +22,7 @@ public final class TestAuthority {
     /// A node's three files; `days` < 0 is a certificate that has expired.
     ///
     /// - Parameter names: the subject's alternative names, as in OpenSSL's configuration.
-    public func issue(_ node: String, names: String = "IP:127.0.0.1", days: Int = 30) -> Certificates {
+    package func issue(_ node: String, names: String = "IP:127.0.0.1", days: Int = 30) -> Certificates {
         let nodeKey = TestAuthority.makeKey()
         defer { EVP_PKEY_free(nodeKey) }
         let issued = TestAuthority.sign(
@@ -38,7 +38,7 @@ public final class TestAuthority {
     }
 
     /// The same as files: `ns-1.pem`, `ns-1.key`, and the authority's own under its name.
-    public func issue(
+    package func issue(
         _ node: String, names: String = "IP:127.0.0.1", days: Int = 30, into directory: TemporaryDirectory
     ) throws {
         let files = issue(node, names: names, days: days)
@@ -48,7 +48,7 @@ public final class TestAuthority {
     }
 
     /// The authority's own certificate.
-    public var file: CredentialFile {
+    package var file: CredentialFile {
         CredentialFile(name: "\(name).pem", bytes: TestAuthority.pem { PEM_write_bio_X509($0, certificate) })
     }
 

@@ -5,7 +5,7 @@ import Platform
 /// Runs `body` on a fresh loop and then the loop, until `stop`. What `body` answers lives until then.
 ///
 /// - Throws: when that takes far too long, or when the loop ends with open streams.
-public func withLoop<Kept>(limit: Duration = .seconds(60), _ body: (EventLoop) throws -> Kept) throws {
+package func withLoop<Kept>(limit: Duration = .seconds(60), _ body: (EventLoop) throws -> Kept) throws {
     let loop = try EventLoop()
     var isLate = false
     let watchdog = loop.makeTimer { [unowned loop] in
@@ -30,11 +30,11 @@ public func withLoop<Kept>(limit: Duration = .seconds(60), _ body: (EventLoop) t
 }
 
 /// A free port of loopback.
-public let anyLoopbackPort = Address(host: "127.0.0.1", port: 0)
+package let anyLoopbackPort = Address(host: "127.0.0.1", port: 0)
 
 extension EventLoop {
     /// Listens on a free loopback port.
-    public func listen(
+    package func listen(
         options: StreamOptions = .init(), _ make: @escaping (any ByteStream) -> (any StreamHandler)?
     ) throws(PlatformError) -> any Listener {
         try listen(at: anyLoopbackPort, options: options, handler: TestAcceptor(make))
@@ -42,14 +42,14 @@ extension EventLoop {
 
     /// Connects to loopback with a generous timeout.
     @discardableResult
-    public func connect(
+    package func connect(
         to address: Address, options: StreamOptions = .init(), _ handler: any StreamHandler
     ) -> any ByteStream {
         connect(to: address, timeout: .seconds(10), options: options, handler: handler)
     }
 
     /// A started timer.
-    public func after(_ delay: Duration, _ handler: @escaping () -> Void) -> any PlatformTimer {
+    package func after(_ delay: Duration, _ handler: @escaping () -> Void) -> any PlatformTimer {
         let timer = makeTimer(handler)
         timer.start(at: now + delay)
         return timer

@@ -8,7 +8,7 @@ extension GossipBench {
     /// node serves it (mode replicate).
     ///
     /// - Parameter trials: for each row. Nil gives 1,000 at three nodes and fewer at more, because a trial's cost grows with the links.
-    public static func convergence(nodes: [Int], trials: Int?, seed: UInt64 = 1) -> BenchSection {
+    package static func convergence(nodes: [Int], trials: Int?, seed: UInt64 = 1) -> BenchSection {
         var section = BenchSection(
             "convergence", "Periods (1 s) until all nodes know a registration that one node received",
             columns: [

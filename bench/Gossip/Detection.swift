@@ -5,7 +5,7 @@ import GossipCore
 
 extension GossipBench {
     /// Seconds from the last heartbeat that arrived to the alarm, for cuts at random times.
-    public static func detection(cuts: Int, seed: UInt64 = 1) -> BenchSection {
+    package static func detection(cuts: Int, seed: UInt64 = 1) -> BenchSection {
         var section = BenchSection(
             "detection",
             "Time from a node's last received heartbeat to its alarm that the link is cut (\(cuts) cuts each)",
@@ -57,7 +57,7 @@ extension GossipBench {
     }
 
     /// Alarms in a healthy cluster whose heartbeats come late by up to `jitter`.
-    public static func falseAlarms(brokers: Int, nodes: Int, hours: Int, jitter: Duration, seed: UInt64 = 1)
+    package static func falseAlarms(brokers: Int, nodes: Int, hours: Int, jitter: Duration, seed: UInt64 = 1)
         -> BenchSection
     {
         var section = BenchSection(

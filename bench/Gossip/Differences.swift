@@ -12,7 +12,7 @@ extension GossipBench {
     /// Bytes and round trips until a node knows which brokers differ, and how they are called.
     ///
     /// - Parameter trials: for 100 differences and fewer; a tenth of it for more.
-    public static func differences(
+    package static func differences(
         _ counts: [Int], brokers: Int, trials: Int, seed: UInt64 = 1
     ) -> BenchSection {
         var section = BenchSection(

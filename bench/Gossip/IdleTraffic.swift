@@ -5,7 +5,7 @@ import GossipCore
 
 extension GossipBench {
     /// Bytes a second on one link, both directions together, when all is well.
-    public static func idleTraffic(brokers: [Int], seconds: Int, seed: UInt64 = 1) -> BenchSection {
+    package static func idleTraffic(brokers: [Int], seconds: Int, seed: UInt64 = 1) -> BenchSection {
         var section = BenchSection(
             "idle", "Idle bytes per second on a link between two nodes, both directions (\(seconds) s of virtual time)",
             columns: [
@@ -57,4 +57,4 @@ extension GossipBench {
 
 /// Measurements of the gossip between nodes, on the production core in virtual time. Counts and bytes depend on nothing
 /// but the seed; times are CPU times of this thread.
-public enum GossipBench {}
+package enum GossipBench {}

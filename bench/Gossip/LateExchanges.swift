@@ -5,7 +5,7 @@ import GossipCore
 
 extension GossipBench {
     /// Both nodes ask about `asks` brokers that have fallen silent, the most that one exchange may hold.
-    public static func busyExchanges(brokers: Int, asks: Int, seconds: Int, seed: UInt64 = 1) -> BenchSection {
+    package static func busyExchanges(brokers: Int, asks: Int, seconds: Int, seed: UInt64 = 1) -> BenchSection {
         var section = BenchSection(
             "busy", "Exchanges that ask about late brokers (\(brokers) brokers, \(seconds) s)",
             columns: [
@@ -33,7 +33,7 @@ extension GossipBench {
     }
 
     /// The longest single turn while two nodes of `brokers` find `differing` differences and report them.
-    public static func longestTurns(brokers: Int, differing: Int, seconds: Int, seed: UInt64 = 1) -> BenchSection {
+    package static func longestTurns(brokers: Int, differing: Int, seconds: Int, seed: UInt64 = 1) -> BenchSection {
         var section = BenchSection(
             "turns", "The longest single turn with \(differing) of \(brokers) brokers differing (\(seconds) s)",
             columns: ["mode", "CPU us per exchange and node", "longest turn us", "the longest was"])

@@ -7,7 +7,7 @@ extension GossipBench {
     /// A full mesh in which all nodes heard the same ten brokers, and now and then one hears a further one.
     ///
     /// Time and memory go with the square of the number: 100 nodes are 15,000 frames a second of virtual time.
-    public static func mesh(nodes: [Int], seconds: Int, trials: Int, seed: UInt64 = 1) -> BenchSection {
+    package static func mesh(nodes: [Int], seconds: Int, trials: Int, seed: UInt64 = 1) -> BenchSection {
         var section = BenchSection(
             "mesh", "A full mesh of many nodes (\(seconds) s of virtual time, \(trials) registrations)",
             columns: [

@@ -1,7 +1,7 @@
 /// What a measurement found: a table for people, and the same for programs.
-public struct BenchSection: Sendable {
+package struct BenchSection: Sendable {
     /// One value of a row.
-    public enum Cell: Sendable {
+    package enum Cell: Sendable {
         /// Words.
         case text(String)
         /// A number with so many decimals.
@@ -9,61 +9,61 @@ public struct BenchSection: Sendable {
     }
 
     /// One goal, and what was measured against it.
-    public struct Goal: Sendable {
+    package struct Goal: Sendable {
         /// What the goal is, in words.
-        public var text: String
+        package var text: String
         /// Measured.
-        public var value: Double
+        package var value: Double
         /// The highest value that reaches it.
-        public var limit: Double
+        package var limit: Double
         /// Whether it is reached.
-        public var isReached: Bool { value <= limit }
+        package var isReached: Bool { value <= limit }
     }
 
     /// A short name, for programs.
-    public var name: String
+    package var name: String
     /// One line above the table.
-    public var title: String
+    package var title: String
     /// Titles of the columns; the first is words, the others are numbers.
-    public var columns: [String]
+    package var columns: [String]
     /// The columns that only the JSON output has.
     package var hiddenColumns: Set<String> = []
     /// The rows.
-    public var rows: [[Cell]] = []
+    package var rows: [[Cell]] = []
     /// What was left out, which models were used.
-    public var notes: [String] = []
+    package var notes: [String] = []
     /// The goals that this measurement is about.
-    public var goals: [Goal] = []
+    package var goals: [Goal] = []
 
     /// An empty section.
-    public init(_ name: String, _ title: String, columns: [String]) {
+    package init(_ name: String, _ title: String, columns: [String]) {
         self.name = name
         self.title = title
         self.columns = columns
     }
 
     /// Adds a row.
-    public mutating func add(_ cells: Cell...) { rows.append(cells) }
+    package mutating func add(_ cells: Cell...) { rows.append(cells) }
 
     /// Adds a goal.
-    public mutating func goal(_ text: String, _ value: Double, atMost limit: Double) {
+    package mutating func goal(_ text: String, _ value: Double, atMost limit: Double) {
         goals.append(Goal(text: text, value: value, limit: limit))
     }
 }
 
 extension BenchSection.Cell: ExpressibleByStringLiteral, ExpressibleByStringInterpolation {
     /// Words.
-    public init(stringLiteral value: String) { self = .text(value) }
+    package init(stringLiteral value: String) { self = .text(value) }
 
     /// A whole number.
-    public static func count(_ value: Int) -> Self { .number(Double(value), decimals: 0) }
+    package static func count(_ value: Int) -> Self { .number(Double(value), decimals: 0) }
     /// One decimal.
-    public static func tenths(_ value: Double) -> Self { .number(value, decimals: 1) }
+    package static func tenths(_ value: Double) -> Self { .number(value, decimals: 1) }
     /// Two decimals.
-    public static func hundredths(_ value: Double) -> Self { .number(value, decimals: 2) }
+    package static func hundredths(_ value: Double) -> Self { .number(value, decimals: 2) }
 
     /// For a table.
-    public var text: String {
+    package var text: String {
         switch self {
         case .text(let text): return text
         case .number(let value, let decimals):

@@ -5,7 +5,7 @@ import GossipCore
 
 extension GossipBench {
     /// CPU time of an update and of decoding 1,000 differences, the median of `repeats`.
-    public static func sketchCosts(brokers: Int, differences: Int, repeats: Int, seed: UInt64 = 1) -> BenchSection {
+    package static func sketchCosts(brokers: Int, differences: Int, repeats: Int, seed: UInt64 = 1) -> BenchSection {
         var section = BenchSection(
             "sketch", "CPU of the sketch, \(brokers) brokers (minimum and median of \(repeats))",
             columns: ["work", "minimum us", "median us"])

@@ -1,7 +1,7 @@
 /// Why a measurement could not be made; one line for people.
-public struct LoadError: Error, Hashable, Sendable, CustomStringConvertible {
+package struct LoadError: Error, Hashable, Sendable, CustomStringConvertible {
     /// What kind of trouble it is.
-    public enum Kind: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
         /// Nobody listens, or the name is unknown.
         case unreachable
         /// The server closed connections.
@@ -19,12 +19,12 @@ public struct LoadError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 
     /// For programs.
-    public var kind: Kind
+    package var kind: Kind
     /// For people: what was tried and what happened.
-    public var description: String
+    package var description: String
 
     /// Describes one failure.
-    public init(_ kind: Kind, _ description: String) {
+    package init(_ kind: Kind, _ description: String) {
         self.kind = kind
         self.description = description
     }

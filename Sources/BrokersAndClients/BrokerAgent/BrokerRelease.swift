@@ -1,7 +1,7 @@
 import Remoting
 
 /// The generation of RocketMQ whose brokers one stands in for: on their connections they do not behave alike.
-public enum BrokerRelease: Int, CaseIterable, Hashable, Sendable {
+package enum BrokerRelease: Int, CaseIterable, Hashable, Sendable {
     /// RocketMQ 4.9.
     case v4 = 4
     /// RocketMQ 5.

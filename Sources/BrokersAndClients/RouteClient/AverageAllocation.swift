@@ -1,8 +1,8 @@
 /// Shares a topic's queues among the consumers of a group as RocketMQ's AllocateMessageQueueAveragely does: contiguous
 /// runs of the sorted queues, in the order of the sorted client ids, the first ones one queue longer.
-public enum AverageAllocation {
+package enum AverageAllocation {
     /// The queues of one consumer; none when it is not among the consumers, or there are more consumers than queues.
-    public static func queues(
+    package static func queues(
         of clientID: String, among clientIDs: [String], from queues: [MessageQueue]
     ) -> [MessageQueue] {
         let consumers = Set(clientIDs).sorted { $0.precedesAsInJava($1) }

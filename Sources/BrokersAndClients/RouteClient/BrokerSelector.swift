@@ -1,11 +1,11 @@
 import Basics
 
 /// Chooses the queue of the next send: round robin over a topic's publish list (protocol.md 7.5, 7.6).
-public struct BrokerSelector: Sendable {
+package struct BrokerSelector: Sendable {
     private var index: Int
 
     /// Starts anywhere, so that many producers do not begin at the same broker.
-    public init(using generator: inout some RandomNumberGenerator) {
+    package init(using generator: inout some RandomNumberGenerator) {
         index = Int.random(in: 0..<1 << 16, using: &generator)
     }
 
@@ -13,7 +13,7 @@ public struct BrokerSelector: Sendable {
     ///
     /// First one whose broker is available and not `lastBroker` (that of the failed attempt, nil at first), then one
     /// whose broker is reachable and not `lastBroker`, then any. Without `faults`, every broker counts as available.
-    public mutating func next(
+    package mutating func next(
         of queues: [MessageQueue], avoiding lastBroker: String?, faults: FaultTable?, now: Instant
     ) -> MessageQueue? {
         let other = { (queue: MessageQueue) in queue.brokerName != lastBroker }

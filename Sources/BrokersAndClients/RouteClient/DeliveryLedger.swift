@@ -1,18 +1,18 @@
 import Remoting
 
 /// Counts what a consumer got: per queue and per broker, with gaps and duplicates.
-public struct DeliveryLedger: Sendable {
+package struct DeliveryLedger: Sendable {
     /// Messages in all, duplicates included.
-    public private(set) var received = 0
+    package private(set) var received = 0
     /// Messages whose unique key was among the last `keyLimit` ones: the producer retried, or a queue was read twice.
-    public private(set) var duplicates = 0
+    package private(set) var duplicates = 0
     /// How often a broker moved us, because our offset was outside its queue: what lies between is not known.
-    public private(set) var corrections = 0
+    package private(set) var corrections = 0
     /// Bytes of bodies as sent.
-    public private(set) var bodyBytes = 0
+    package private(set) var bodyBytes = 0
 
     /// Keys remembered to recognise duplicates: 8 bytes each, twice, and the set's own room; about 32 MiB at most.
-    public static let keyLimit = 1 << 20
+    package static let keyLimit = 1 << 20
 
     private var queues: [MessageQueue: QueueCount] = [:]
     private var replicas: [Replica: Int] = [:]
@@ -21,24 +21,24 @@ public struct DeliveryLedger: Sendable {
     private var oldestKey = 0
 
     /// What came from one queue.
-    public struct QueueCount: Hashable, Sendable {
+    package struct QueueCount: Hashable, Sendable {
         /// Messages, those read again included.
-        public internal(set) var received = 0
+        package internal(set) var received = 0
         /// The lowest offset received.
-        public internal(set) var firstOffset: Int64
+        package internal(set) var firstOffset: Int64
         /// The offset after the highest one received.
-        public internal(set) var nextOffset: Int64
+        package internal(set) var nextOffset: Int64
         /// Offsets that were passed over. Harmless when the broker filters or has deleted them.
-        public internal(set) var missing: Int64 = 0
+        package internal(set) var missing: Int64 = 0
         /// Messages at offsets below `nextOffset`.
-        public internal(set) var readAgain = 0
+        package internal(set) var readAgain = 0
     }
 
     /// Nothing received.
-    public init() {}
+    package init() {}
 
     /// Counts one message.
-    public mutating func record(_ message: StoredMessage, from queue: MessageQueue, by replica: Replica) {
+    package mutating func record(_ message: StoredMessage, from queue: MessageQueue, by replica: Replica) {
         received += 1
         bodyBytes += message.body.count
         replicas[replica, default: 0] += 1
@@ -54,23 +54,23 @@ public struct DeliveryLedger: Sendable {
     }
 
     /// A broker moved us to another offset of a queue.
-    public mutating func recordCorrection(of queue: MessageQueue, to offset: Int64) {
+    package mutating func recordCorrection(of queue: MessageQueue, to offset: Int64) {
         corrections += 1
         queues[queue]?.nextOffset = offset
     }
 
     /// Queues in order, with their counts.
-    public var byQueue: [(queue: MessageQueue, count: QueueCount)] {
+    package var byQueue: [(queue: MessageQueue, count: QueueCount)] {
         queues.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 
     /// Replicas in order of broker name, then id, with the messages each delivered.
-    public var byReplica: [(replica: Replica, received: Int)] {
+    package var byReplica: [(replica: Replica, received: Int)] {
         replicas.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 
     /// Offsets passed over in all queues.
-    public var missing: Int64 { queues.values.reduce(0) { $0 + $1.missing } }
+    package var missing: Int64 { queues.values.reduce(0) { $0 + $1.missing } }
 
     /// A key's hash stands for it: two of a million keys collide with a chance of one in 30 million.
     private mutating func record(key: String) {

@@ -1,11 +1,11 @@
 import Basics
 
 /// Chooses the one NameServer a client talks to (protocol.md 7.1): keeps it while it answers, then takes the next.
-public struct NameServerSelector: Sendable {
+package struct NameServerSelector: Sendable {
     /// All NameServers in the order of trying; never empty.
-    public let addresses: [Address]
+    package let addresses: [Address]
     /// The one in use.
-    public var current: Address { addresses[index] }
+    package var current: Address { addresses[index] }
 
     private var index = 0
     /// Failures since the last success, of NameServers that were current at the time.
@@ -13,7 +13,7 @@ public struct NameServerSelector: Sendable {
     private let backoff: Backoff
 
     /// What to do after a failure.
-    public enum Next: Hashable, Sendable {
+    package enum Next: Hashable, Sendable {
         /// Another NameServer has not been tried since the last success: ask it at once.
         case tryNow
         /// All have failed: rest before the next round.
@@ -21,18 +21,19 @@ public struct NameServerSelector: Sendable {
     }
 
     /// Shuffles the list once, so that clients spread over the NameServers.
-    public init(_ addresses: [Address], backoff: Backoff = .init(), using generator: inout some RandomNumberGenerator) {
+    package init(_ addresses: [Address], backoff: Backoff = .init(), using generator: inout some RandomNumberGenerator)
+    {
         precondition(!addresses.isEmpty, "no NameServer address")
         self.addresses = addresses.shuffled(using: &generator)
         self.backoff = backoff
     }
 
     /// The current NameServer answered, with whatever code.
-    public mutating func succeeded() { failures = 0 }
+    package mutating func succeeded() { failures = 0 }
 
     /// A call to `address` was refused, timed out or lost its connection. Calls that were under way together fail
     /// together: only the first moves on.
-    public mutating func failed(_ address: Address, using generator: inout some RandomNumberGenerator) -> Next {
+    package mutating func failed(_ address: Address, using generator: inout some RandomNumberGenerator) -> Next {
         guard address == current else { return .tryNow }
         index = (index + 1) % addresses.count
         failures += 1

@@ -1,24 +1,24 @@
 import Basics
 
 /// When a load of messages may start its next send: a number of messages, a rate, a bound on those under way.
-public struct ProducePacing: Sendable {
+package struct ProducePacing: Sendable {
     /// Messages in all; nil = until stopped.
-    public let count: Int?
+    package let count: Int?
     /// Messages per second; nil = as fast as answers come.
-    public let rate: Double?
+    package let rate: Double?
     /// Sends under way at the same time, at least 1.
-    public let concurrency: Int
+    package let concurrency: Int
 
     /// Sends started.
-    public private(set) var started = 0
+    package private(set) var started = 0
     /// Sends that ended.
-    public private(set) var ended = 0
+    package private(set) var ended = 0
 
     private let startedAt: Instant
     private var isStopped = false
 
     /// What to do now.
-    public enum Next: Hashable, Sendable {
+    package enum Next: Hashable, Sendable {
         /// Start this many sends.
         case start(Int)
         /// Come back then.
@@ -30,7 +30,7 @@ public struct ProducePacing: Sendable {
     }
 
     /// The first message is due at `now`.
-    public init(count: Int?, rate: Double?, concurrency: Int, now: Instant) {
+    package init(count: Int?, rate: Double?, concurrency: Int, now: Instant) {
         precondition(concurrency > 0 && count ?? 0 >= 0 && rate ?? 1 > 0, "count, rate or concurrency out of range")
         self.count = count
         self.rate = rate
@@ -39,7 +39,7 @@ public struct ProducePacing: Sendable {
     }
 
     /// What to do at `now`; counts the sends it says to start.
-    public mutating func next(now: Instant) -> Next {
+    package mutating func next(now: Instant) -> Next {
         let left = isStopped ? 0 : count.map { $0 - started } ?? .max
         if left == 0 { return ended == started ? .finished : .waitForAnswer }
         let free = concurrency - (started - ended)
@@ -52,10 +52,10 @@ public struct ProducePacing: Sendable {
     }
 
     /// A send ended, well or not.
-    public mutating func sendEnded() { ended += 1 }
+    package mutating func sendEnded() { ended += 1 }
 
     /// Start no more.
-    public mutating func stop() { isStopped = true }
+    package mutating func stop() { isStopped = true }
 
     private func dueCount(_ now: Instant) -> Int {
         guard let rate else { return .max }

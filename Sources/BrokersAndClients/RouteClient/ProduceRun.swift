@@ -3,11 +3,11 @@ import Platform
 import Remoting
 
 /// Sends a load of messages at a pace and counts what became of them.
-public final class ProduceRun {
+package final class ProduceRun {
     /// Called once, when every message has ended.
-    public var onFinished: (() -> Void)?
+    package var onFinished: (() -> Void)?
     /// Counts so far.
-    public private(set) var summary = ProduceSummary()
+    package private(set) var summary = ProduceSummary()
 
     private let platform: any Platform
     private let client: RouteClient
@@ -19,7 +19,7 @@ public final class ProduceRun {
     private lazy var timer = platform.makeTimer { [weak self] in self?.advance() }
 
     /// - Parameter message: makes message number 0, 1, 2, ….
-    public init(
+    package init(
         platform: any Platform, client: RouteClient, pacing: ProducePacing, policy: SendPolicy = .init(),
         message: @escaping (Int) -> OutgoingMessage
     ) {
@@ -31,13 +31,13 @@ public final class ProduceRun {
     }
 
     /// Sends under way now.
-    public var underWay: Int { pacing.started - pacing.ended }
+    package var underWay: Int { pacing.started - pacing.ended }
 
     /// Begins.
-    public func start() { advance() }
+    package func start() { advance() }
 
     /// Starts no more messages; those under way still end.
-    public func stop() {
+    package func stop() {
         pacing.stop()
         advance()
     }
@@ -72,39 +72,39 @@ public final class ProduceRun {
 }
 
 /// What became of a load of messages.
-public struct ProduceSummary: Sendable {
+package struct ProduceSummary: Sendable {
     /// Accepted by a broker.
-    public private(set) var sent = 0
+    package private(set) var sent = 0
     /// Accepted, but with a warning (flush or slave, codes 10 to 12); counted in `sent` too.
-    public private(set) var sentWithWarning = 0
+    package private(set) var sentWithWarning = 0
     /// Accepted after more than one attempt; counted in `sent` too.
-    public private(set) var retried = 0
+    package private(set) var retried = 0
     /// Given up.
-    public private(set) var failed = 0
+    package private(set) var failed = 0
     /// Of accepted messages, all attempts included, in nanoseconds.
-    public private(set) var latency = Histogram()
+    package private(set) var latency = Histogram()
 
     private var brokers: [String: Int] = [:]
     private var reasons: [String: Int] = [:]
 
     /// Different reasons kept; later ones count as "other reasons".
-    public static let reasonLimit = 32
+    package static let reasonLimit = 32
 
     /// Nothing sent.
-    public init() {}
+    package init() {}
 
     /// Accepted messages by broker, by name.
-    public var byBroker: [(name: String, sent: Int)] {
+    package var byBroker: [(name: String, sent: Int)] {
         brokers.sorted { $0.key.precedesAsInJava($1.key) }.map { ($0.key, $0.value) }
     }
 
     /// Reasons of failures, the most frequent first.
-    public var byReason: [(reason: String, failed: Int)] {
+    package var byReason: [(reason: String, failed: Int)] {
         reasons.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { ($0.key, $0.value) }
     }
 
     /// Counts one message.
-    public mutating func record(_ result: Result<SendReceipt, SendFailure>) {
+    package mutating func record(_ result: Result<SendReceipt, SendFailure>) {
         switch result {
         case .success(let receipt):
             sent += 1

@@ -24,12 +24,12 @@ public struct Replica: Hashable, Sendable, Comparable {
 }
 
 /// Where to pull from (protocol.md 7.7), and where else when that one does not answer.
-public enum PullAddress {
+package enum PullAddress {
     /// The broker's replicas, the best first.
     ///
     /// First the rule: the suggested id; if it is missing and a slave's, the id after it; if that is missing too, any
     /// (here the lowest). Then the others by id, which RocketMQ's clients never try while the route still has the first.
-    public static func candidates(of broker: BrokerData, suggested brokerID: Int64) -> [Replica] {
+    package static func candidates(of broker: BrokerData, suggested brokerID: Int64) -> [Replica] {
         let replicas = broker.replicas
         let chosen =
             replicas.first { $0.brokerID == brokerID }
@@ -42,7 +42,7 @@ public enum PullAddress {
     /// The first candidate that `faults` (by address) does not bar; the first one at all when all are barred.
     ///
     /// Without `allowsSlaves` the master is the only candidate, whatever was suggested.
-    public static func choose(
+    package static func choose(
         of broker: BrokerData, suggested brokerID: Int64, allowsSlaves: Bool = true, faults: FaultTable, now: Instant
     ) -> Replica? {
         let candidates = candidates(of: broker, suggested: brokerID).filter { allowsSlaves || $0.brokerID == 0 }

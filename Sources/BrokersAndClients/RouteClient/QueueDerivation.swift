@@ -1,12 +1,12 @@
 import Remoting
 
 /// From a topic's route to its queues (protocol.md 7.3).
-public enum QueueDerivation {
+package enum QueueDerivation {
     /// The queues a producer may write to, in the order of its round robin.
     ///
     /// First an `orderTopicConf`, as it stands; then a static topic's mapping; then the writable queues of brokers that
     /// have a master. An item of `orderTopicConf` without a number is passed over.
-    public static func publishQueues(of topic: String, in route: TopicRouteData) -> [MessageQueue] {
+    package static func publishQueues(of topic: String, in route: TopicRouteData) -> [MessageQueue] {
         if let order = route.orderTopicConf, !order.isEmpty { return orderedQueues(of: topic, order) }
         if route.orderTopicConf == nil, let queues = staticQueues(of: topic, in: route) { return queues }
         let hasMaster = { (name: String) in
@@ -18,14 +18,14 @@ public enum QueueDerivation {
     }
 
     /// The queues a consumer may read from; no master needed.
-    public static func subscribeQueues(of topic: String, in route: TopicRouteData) -> [MessageQueue] {
+    package static func subscribeQueues(of topic: String, in route: TopicRouteData) -> [MessageQueue] {
         if route.orderTopicConf == nil, let queues = staticQueues(of: topic, in: route) { return queues }
         return queues(of: topic, in: route) { $0.perm & PermissionBits.read != 0 ? $0.readQueueNums : 0 }
     }
 
     /// The route of a topic that does not exist yet, made from that of TBW102 (7.4): no broker has more than
     /// `queueLimit` queues.
-    public static func borrowedRoute(from defaultTopic: TopicRouteData, queueLimit: Int32 = 4) -> TopicRouteData {
+    package static func borrowedRoute(from defaultTopic: TopicRouteData, queueLimit: Int32 = 4) -> TopicRouteData {
         var route = defaultTopic
         for index in route.queueDatas.indices {
             let count = min(queueLimit, route.queueDatas[index].readQueueNums)

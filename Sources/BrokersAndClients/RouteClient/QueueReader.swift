@@ -40,9 +40,9 @@ public struct PullAnswer: Hashable, Sendable {
 /// Reads one queue in order: finds where to begin, pulls, and says what to do next.
 ///
 /// Ask `step`, do it, report how it went; until then `step` answers `wait`.
-public struct QueueReader: Sendable {
+package struct QueueReader: Sendable {
     /// What to do next.
-    public enum Step: Hashable, Sendable {
+    package enum Step: Hashable, Sendable {
         /// Ask the broker for the group's offset (14), report with `committedOffset`.
         case findCommittedOffset
         /// Ask the broker for an end of the queue (31, 30), report with `endOffset`.
@@ -56,30 +56,30 @@ public struct QueueReader: Sendable {
     }
 
     /// The offset of the next message; nil until it is found.
-    public private(set) var offset: Int64?
+    package private(set) var offset: Int64?
     /// The broker id that the last answer suggested, 0 at first.
-    public private(set) var suggestedBrokerID: Int64 = 0
+    package private(set) var suggestedBrokerID: Int64 = 0
 
     private let start: StartingPoint
     private var asksForCommittedOffset: Bool
     /// Set while the queue rests.
-    public private(set) var restsUntil: Instant?
+    package private(set) var restsUntil: Instant?
     private var isWaiting = false
     private var pulledAt = Instant.zero
 
     /// How long a queue rests after an error, as RocketMQ's pull consumer.
-    public static let errorRest: Duration = .seconds(1)
+    package static let errorRest: Duration = .seconds(1)
     /// Empty answers come at most this often: a broker that does not hold pulls must not make the client spin.
-    public static let emptyInterval: Duration = .milliseconds(100)
+    package static let emptyInterval: Duration = .milliseconds(100)
 
     /// - Parameter hasGroup: whether a committed offset, if there is one, comes before `start`.
-    public init(start: StartingPoint, hasGroup: Bool) {
+    package init(start: StartingPoint, hasGroup: Bool) {
         self.start = start
         asksForCommittedOffset = hasGroup
     }
 
     /// What to do at `now`.
-    public mutating func step(now: Instant) -> Step {
+    package mutating func step(now: Instant) -> Step {
         if isWaiting { return .wait }
         if let restsUntil, now < restsUntil { return .rest(until: restsUntil) }
         restsUntil = nil
@@ -90,20 +90,20 @@ public struct QueueReader: Sendable {
     }
 
     /// The group's offset; nil when the broker knows none (code 22).
-    public mutating func committedOffset(_ found: Int64?) {
+    package mutating func committedOffset(_ found: Int64?) {
         isWaiting = false
         asksForCommittedOffset = false
         offset = found
     }
 
     /// The end asked for.
-    public mutating func endOffset(_ found: Int64) {
+    package mutating func endOffset(_ found: Int64) {
         isWaiting = false
         offset = found
     }
 
     /// An answer came from the replica `brokerID`; returns the messages to deliver.
-    public mutating func pulled(_ answer: PullAnswer, from brokerID: Int64, now: Instant) -> [StoredMessage] {
+    package mutating func pulled(_ answer: PullAnswer, from brokerID: Int64, now: Instant) -> [StoredMessage] {
         guard let offset else { preconditionFailure("a pull before there is an offset") }
         isWaiting = false
         suggestedBrokerID = answer.suggestedBrokerID
@@ -129,7 +129,7 @@ public struct QueueReader: Sendable {
     }
 
     /// A step failed. With another replica at hand reading goes on at once.
-    public mutating func failed(canTryAnother: Bool, now: Instant) {
+    package mutating func failed(canTryAnother: Bool, now: Instant) {
         isWaiting = false
         if !canTryAnother { restsUntil = now + QueueReader.errorRest }
     }
@@ -138,7 +138,7 @@ public struct QueueReader: Sendable {
     mutating func move(to offset: Int64) { self.offset = offset }
 
     /// Something changed (a route, say): stop resting.
-    public mutating func wake() { restsUntil = nil }
+    package mutating func wake() { restsUntil = nil }
 
     private mutating func restAfterEmpty(_ now: Instant) {
         let next = pulledAt + QueueReader.emptyInterval

@@ -4,25 +4,25 @@ import Remoting
 import RemotingTransport
 
 /// Asks every NameServer for one topic's route, in parallel, and says who differs.
-public struct RouteSurvey: Sendable {
+package struct RouteSurvey: Sendable {
     /// One NameServer's answer.
-    public struct Row: Sendable {
+    package struct Row: Sendable {
         /// The NameServer.
-        public var nameServer: Address
+        package var nameServer: Address
         /// Its route, or why there is none.
-        public var route: Result<TopicRouteData, RouteClientError>
+        package var route: Result<TopicRouteData, RouteClientError>
         /// How it differs from the reference answer, one clause each; empty when it does not, or did not answer.
-        public var differences: [String]
+        package var differences: [String]
     }
 
     /// In the order given.
-    public var rows: [Row]
+    package var rows: [Row]
 
     /// Whether NameServers that answered disagree.
-    public var disagrees: Bool { rows.contains { !$0.differences.isEmpty } }
+    package var disagrees: Bool { rows.contains { !$0.differences.isEmpty } }
 
     /// Calls back once, at the latest after `options.nameServerTimeout`.
-    public static func ask(
+    package static func ask(
         platform: any Platform, nameServers: [Address], topic: String, options: RouteClientOptions = .init(),
         completion: @escaping (RouteSurvey) -> Void
     ) {

@@ -2,23 +2,23 @@ import Basics
 import Remoting
 
 /// The attempts at one message: how many, for how long, and whether a failure is worth another (protocol.md 7.5).
-public struct SendAttempts: Sendable {
+package struct SendAttempts: Sendable {
     /// Attempts begun.
-    public private(set) var count = 0
+    package private(set) var count = 0
     /// The broker of the last attempt, which a retry avoids.
-    public private(set) var lastBroker: String?
+    package private(set) var lastBroker: String?
 
     private let policy: SendPolicy
     private let startedAt: Instant
 
     /// Starts the clock of `SendPolicy.timeout`.
-    public init(policy: SendPolicy, startedAt: Instant) {
+    package init(policy: SendPolicy, startedAt: Instant) {
         self.policy = policy
         self.startedAt = startedAt
     }
 
     /// Begins an attempt on `broker` and says how long it may take; nil when attempts or time are used up.
-    public mutating func begin(on broker: String, now: Instant) -> Duration? {
+    package mutating func begin(on broker: String, now: Instant) -> Duration? {
         let remaining = policy.timeout - (now - startedAt)
         guard count <= policy.retryLimit, remaining > .zero else { return nil }
         count += 1
@@ -27,7 +27,7 @@ public struct SendAttempts: Sendable {
     }
 
     /// What an ended attempt means for the message.
-    public func verdict(_ outcome: Outcome, now: Instant) -> Verdict {
+    package func verdict(_ outcome: Outcome, now: Instant) -> Verdict {
         switch outcome {
         case .answered(let code):
             if let status = SendStatus(rawValue: code) {
@@ -45,7 +45,7 @@ public struct SendAttempts: Sendable {
     }
 
     /// How an attempt ended.
-    public enum Outcome: Hashable, Sendable {
+    package enum Outcome: Hashable, Sendable {
         /// With a response code.
         case answered(code: Int32)
         /// Not connected, connection lost, timed out.
@@ -53,7 +53,7 @@ public struct SendAttempts: Sendable {
     }
 
     /// What to do now.
-    public enum Verdict: Hashable, Sendable {
+    package enum Verdict: Hashable, Sendable {
         /// A broker has the message.
         case accepted(SendStatus)
         /// Try another queue.

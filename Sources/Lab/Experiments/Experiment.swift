@@ -1,11 +1,11 @@
 import Basics
 
 /// A scenario with the driver that runs it.
-public struct Experiment {
+package struct Experiment {
     /// What to run.
-    public var scenario: Scenario
+    package var scenario: Scenario
     /// Where, for the record; `driver` does it.
-    public var kind: DriverKind
+    package var kind: DriverKind
     private let driver: any ExperimentDriver
     private let startedAt: String
     private let environment: [String]
@@ -16,7 +16,7 @@ public struct Experiment {
     ///   - seed: decides what chance decides; nil = the scenario's.
     ///   - startedAt: UTC text for the report; a simulated run has none, so that the same run has the same report.
     ///   - environment: program and machine, a line each, for the report.
-    public init(
+    package init(
         scenario: Scenario, driver: any ExperimentDriver, kind: DriverKind, seed: UInt64? = nil, startedAt: String = "",
         environment: [String] = []
     ) {
@@ -27,7 +27,7 @@ public struct Experiment {
     }
 
     /// What happened a moment ago.
-    public enum Progress {
+    package enum Progress {
         /// Everybody of the arm is being started.
         case began(Arm)
         /// Something happened in the arm.
@@ -39,7 +39,7 @@ public struct Experiment {
     /// Runs all arms, one after the other.
     ///
     /// - Throws: what the driver cannot do, before anything starts; or why an arm did not come to its end.
-    public func run(onProgress: @escaping (Progress) -> Void) throws(ExperimentError) -> ExperimentResult {
+    package func run(onProgress: @escaping (Progress) -> Void) throws(ExperimentError) -> ExperimentResult {
         let obstacles = driver.obstacles(to: scenario)
         guard obstacles.isEmpty else { throw ExperimentError(obstacles.joined(separator: "\n")) }
         var results: [ArmResult] = []

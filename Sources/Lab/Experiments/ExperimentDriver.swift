@@ -1,5 +1,5 @@
 /// Runs one arm of a scenario, and tells what happens.
-public protocol ExperimentDriver {
+package protocol ExperimentDriver {
     /// Starts everybody, waits until all nodes list all brokers, lets the faults happen, ends everybody.
     ///
     /// - Parameters:
@@ -16,14 +16,14 @@ public protocol ExperimentDriver {
 
 extension ExperimentDriver {
     /// Nothing.
-    public func shortcomings(of scenario: Scenario) -> [String] { [] }
+    package func shortcomings(of scenario: Scenario) -> [String] { [] }
 }
 
 /// Why an experiment could not be run.
-public struct ExperimentError: Error, Hashable, Sendable, CustomStringConvertible {
+package struct ExperimentError: Error, Hashable, Sendable, CustomStringConvertible {
     /// A sentence, and what to do.
-    public var description: String
+    package var description: String
 
     /// An error.
-    public init(_ description: String) { self.description = description }
+    package init(_ description: String) { self.description = description }
 }

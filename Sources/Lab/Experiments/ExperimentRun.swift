@@ -4,15 +4,15 @@
 import Basics
 
 /// One of several runs of a scenario.
-public struct ExperimentRun: Hashable, Sendable {
+package struct ExperimentRun: Hashable, Sendable {
     /// From 1; with the scenario's seed it decides everything else.
-    public var number: Int
+    package var number: Int
     /// Decides what chance decides in it.
-    public var seed: UInt64
+    package var seed: UInt64
     /// By how much later than written everything goes wrong: a part of the time between two heartbeats.
-    public var delay: Duration
+    package var delay: Duration
     /// What came of it.
-    public var figures: [Arm: [Figure: Double]]
+    package var figures: [Arm: [Figure: Double]]
     /// See `ArmResult.lowerBounds`; only the arms that have any.
     var lowerBounds: [Arm: [Figure: Double]] = [:]
 
@@ -26,7 +26,7 @@ public struct ExperimentRun: Hashable, Sendable {
     }
 
     /// Draws it.
-    public init(_ number: Int, of scenario: Scenario) {
+    package init(_ number: Int, of scenario: Scenario) {
         var random = SeededGenerator(seed: scenario.seed ^ (UInt64(number) &* 0x9E37_79B9_7F4A_7C15))
         // No more digits than every reader of JSON keeps.
         let seed = random.next() >> 32
@@ -36,7 +36,7 @@ public struct ExperimentRun: Hashable, Sendable {
     }
 
     /// The scenario as it is run.
-    public func scenario(of written: Scenario) -> Scenario {
+    package func scenario(of written: Scenario) -> Scenario {
         var scenario = written
         scenario.seed = seed
         scenario.duration += delay
@@ -54,7 +54,7 @@ extension ExperimentResult {
     /// - Parameters:
     ///   - results: at least one, one for each run.
     ///   - seed: the scenario's, which the runs were drawn with.
-    public init(_ runs: [ExperimentRun], _ results: [ExperimentResult], seed: UInt64) {
+    package init(_ runs: [ExperimentRun], _ results: [ExperimentResult], seed: UInt64) {
         self = results[0]
         self.seed = seed
         self.runs = zip(runs, results).map { run, result in
@@ -75,7 +75,7 @@ extension ExperimentResult {
     }
 
     /// What the runs measured in an arm; of a single run just that.
-    public func distribution(of figure: Figure, in arm: Arm) -> Distribution {
+    package func distribution(of figure: Figure, in arm: Arm) -> Distribution {
         Distribution(of: sample(of: figure, in: arm).map(\.value))
     }
 

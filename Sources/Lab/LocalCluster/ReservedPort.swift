@@ -6,15 +6,15 @@ import Glibc
 /// The port is bound but not listened at: with SO_REUSEADDR on both sides (libuv and Java set it) Linux lets another
 /// socket bind and listen there, and gives the port to nobody who asks for just any. So a killed process finds its port
 /// again.
-public final class ReservedPort: Sendable {
+package final class ReservedPort: Sendable {
     /// `127.0.0.1` and the port.
-    public let address: Address
+    package let address: Address
     private let descriptor: Int32
 
     /// Nil when the system has no port left; `errno` says why.
     ///
     /// - Parameter port: a certain one, which fails if a connection or a listener has it; 0 for any.
-    public init?(port: UInt16 = 0) {
+    package init?(port: UInt16 = 0) {
         let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         var on: Int32 = 1
         setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &on, socklen_t(MemoryLayout<Int32>.size))

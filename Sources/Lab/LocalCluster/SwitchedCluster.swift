@@ -10,13 +10,13 @@ import Supervisor
 ///
 /// Who runs and which links are cut is told by `positions`. Clients and real brokers dial the nodes themselves: no proxy stands
 /// before a port that cluster.yaml names.
-public final class SwitchedCluster: PageSwitches {
+package final class SwitchedCluster: PageSwitches {
     /// Called with a sentence when something happened that nobody asked for.
-    public var onTrouble: ((String) -> Void)?
+    package var onTrouble: ((String) -> Void)?
     /// Called with each change that was carried out by hand.
-    public var onSwitched: ((PageSwitch) -> Void)?
+    package var onSwitched: ((PageSwitch) -> Void)?
     /// Called after every change of `positions`.
-    public var onChange: (() -> Void)?
+    package var onChange: (() -> Void)?
     /// Whether nodes start without gossip and remove brokers as Apache's NameServer does, whatever the file says.
     package var usesApacheRule = false
     /// By how much the processes shorten the timeouts that the file cannot set.
@@ -52,27 +52,27 @@ public final class SwitchedCluster: PageSwitches {
     }
 
     /// What is run, and how.
-    public struct Setting {
+    package struct Setting {
         /// The path of `hearsay`.
-        public var executable: String
+        package var executable: String
         /// The path of the cluster.yaml.
-        public var file: String
+        package var file: String
         /// What it says.
-        public var cluster: ClusterConfiguration
+        package var cluster: ClusterConfiguration
         /// The directory for the outputs of the processes; exists.
-        public var logs: String
+        package var logs: String
         /// Whether there are proxies.
-        public var hasLinks: Bool
+        package var hasLinks: Bool
 
         /// Puts the parts together.
-        public init(executable: String, file: String, cluster: ClusterConfiguration, logs: String, hasLinks: Bool) {
+        package init(executable: String, file: String, cluster: ClusterConfiguration, logs: String, hasLinks: Bool) {
             (self.executable, self.file, self.cluster) = (executable, file, cluster)
             (self.logs, self.hasLinks) = (logs, hasLinks)
         }
     }
 
     /// Makes the links; nothing is started. `childEnded` must be wired to SIGCHLD by the owner.
-    public init(platform: any Platform, setting: Setting) throws(PlatformError) {
+    package init(platform: any Platform, setting: Setting) throws(PlatformError) {
         (self.platform, self.setting) = (platform, setting)
         supervisor = Supervisor(platform: platform)
         processes = LocalProcesses(supervisor)
@@ -111,24 +111,24 @@ public final class SwitchedCluster: PageSwitches {
     // MARK: Processes
 
     /// Processes that run now.
-    public var runningCount: Int { supervisor.children.count { $0.ending == nil } }
+    package var runningCount: Int { supervisor.children.count { $0.ending == nil } }
 
     /// Starts the nodes that do not run. They get the complete list of broker groups, and are ready as soon as those have registered.
-    public func startNodes() throws(PlatformError) {
+    package func startNodes() throws(PlatformError) {
         let groups = members.compactMap(\.replica).filter { $0.id == 0 }.map { "--broker-group=\($0.group)" }
         for member in members where member.replica == nil && member.state == .down { try start(member, with: groups) }
     }
 
     /// Starts all brokers.
-    public func startBrokers() throws(PlatformError) {
+    package func startBrokers() throws(PlatformError) {
         for member in members where member.replica != nil { try start(member) }
     }
 
     /// A child may have ended.
-    public func childEnded() { supervisor.childEnded() }
+    package func childEnded() { supervisor.childEnded() }
 
     /// Ends everything; what does not end within `grace` is killed.
-    public func stop(grace: Duration, completion: @escaping () -> Void) {
+    package func stop(grace: Duration, completion: @escaping () -> Void) {
         onChange = nil
         processes.stop(grace: grace) { [links] in
             links.close()
@@ -175,7 +175,7 @@ public final class SwitchedCluster: PageSwitches {
     // MARK: Switches
 
     /// How everything is.
-    public var positions: SwitchPositions {
+    package var positions: SwitchPositions {
         var positions = SwitchPositions()
         positions.parties = members.map {
             SwitchPositions.Party(name: $0.name, isNode: $0.replica == nil, state: $0.state)
@@ -186,7 +186,7 @@ public final class SwitchedCluster: PageSwitches {
     }
 
     /// Switches; see `PageSwitches`.
-    public func set(_ change: PageSwitch) -> String? {
+    package func set(_ change: PageSwitch) -> String? {
         let reason = perform(change)
         if reason == nil { onSwitched?(change) }
         return reason

@@ -5,20 +5,20 @@ import Basics
 /// A web page anywhere can point a name of its own at this machine and then read what a server here answers, as if it came from
 /// that page's site (DNS rebinding). It cannot keep its name out of the Host field: so a server answers its own names only.
 /// An address in digits is nobody's name.
-public struct HTTPHosts: Hashable, Sendable {
+package struct HTTPHosts: Hashable, Sendable {
     /// Names besides addresses in digits and `localhost`; compared without regard to case and a dot at the end.
-    public var names: Set<String>
+    package var names: Set<String>
     /// Whether every name will do: for ports that only trusted networks reach.
-    public var admitsAll: Bool
+    package var admitsAll: Bool
 
     /// The names, of which `*` is every name.
-    public init(_ names: some Sequence<String> = []) {
+    package init(_ names: some Sequence<String> = []) {
         self.names = Set(names.map(Self.plain))
         admitsAll = self.names.contains("*")
     }
 
     /// Admits further names, of which `*` is every name.
-    public mutating func add(_ more: some Sequence<String>) { self = HTTPHosts(Array(names) + more) }
+    package mutating func add(_ more: some Sequence<String>) { self = HTTPHosts(Array(names) + more) }
 
     /// Whether a request may be answered whose Host field says this; one of HTTP/1.0 may have none, and comes from no browser.
     func admits(_ field: String?) -> Bool {

@@ -4,33 +4,33 @@ import Platform
 /// Where the answer to one request goes; the connection reads its next request only after that.
 ///
 /// Exactly one of the two calls is made, now or in a later turn; what comes after the connection has closed is ignored.
-public final class HTTPReply {
+package final class HTTPReply {
     private weak var connection: HTTPConnection?
 
     init(_ connection: HTTPConnection) { self.connection = connection }
 
     /// Whether nobody waits for the answer any more.
-    public var isVoid: Bool { connection == nil }
+    package var isVoid: Bool { connection == nil }
 
     /// Who asks; nil when nobody waits any more.
-    public var remoteAddress: Address? { connection?.remoteAddress }
+    package var remoteAddress: Address? { connection?.remoteAddress }
 
     /// The address of this machine that was asked; nil when nobody waits any more.
-    public var localAddress: Address? { connection?.localAddress }
+    package var localAddress: Address? { connection?.localAddress }
 
     /// Makes `isVoid` true as soon as the reader closes its side, as a browser does when it abandons a request. Without this, such
     /// a reader still gets its answer. Call it before `respond` returns.
     package func endWithReader() { connection?.watchesPeer = true }
 
     /// Answers.
-    public func send(_ response: HTTPResponse) {
+    package func send(_ response: HTTPResponse) {
         let connection = connection
         self.connection = nil
         connection?.answer(response)
     }
 
     /// Answers with events that go on until either side hangs up; nil, and 503, when there are too many such streams.
-    public func openEventStream() -> HTTPEventStream? {
+    package func openEventStream() -> HTTPEventStream? {
         let connection = connection
         self.connection = nil
         return connection?.openEventStream()
@@ -38,22 +38,22 @@ public final class HTTPReply {
 }
 
 /// Server-sent events to one reader (the HTML standard, section 9.2).
-public final class HTTPEventStream {
+package final class HTTPEventStream {
     /// The reader is gone, or was dropped because it does not read; called once, and not from within `send`.
-    public var onClosed: (() -> Void)?
+    package var onClosed: (() -> Void)?
 
     private weak var connection: HTTPConnection?
 
     init(_ connection: HTTPConnection) { self.connection = connection }
 
     /// Sends what `event` made; a reader that lags too far behind is dropped instead.
-    public func send(_ events: borrowing ByteWriter) { connection?.send(events.bytes) }
+    package func send(_ events: borrowing ByteWriter) { connection?.send(events.bytes) }
 
     /// Bytes that the reader has yet to take; 0 when it is gone.
-    public var unsentBytes: Int { connection?.unsentBytes ?? 0 }
+    package var unsentBytes: Int { connection?.unsentBytes ?? 0 }
 
     /// Ends the stream.
-    public func close() { connection?.close() }
+    package func close() { connection?.close() }
 
     func closed() {
         connection = nil
@@ -65,7 +65,7 @@ public final class HTTPEventStream {
 
 extension ByteWriter {
     /// Appends one event: its kind, the id that a reader which comes back names (Last-Event-ID), and its data in one line.
-    public mutating func appendEvent(_ kind: StaticString, id: UInt64? = nil, _ data: (inout ByteWriter) -> Void) {
+    package mutating func appendEvent(_ kind: StaticString, id: UInt64? = nil, _ data: (inout ByteWriter) -> Void) {
         append("event: ")
         append(kind)
         if let id {

@@ -1,14 +1,14 @@
 /// What a client asked for; GET or HEAD, or POST where that is served, and always without a body.
-public struct HTTPRequest: Hashable, Sendable {
+package struct HTTPRequest: Hashable, Sendable {
     /// Whether it is meant to change something (POST).
-    public var isPost = false
+    package var isPost = false
     /// Whether only the head of the answer is wanted (HEAD). A handler need not look at it.
-    public var isHead: Bool
+    package var isHead: Bool
     /// The path between its slashes, each part percent-decoded: `/api/topics/a%2Fb` is `["api", "topics", "a/b"]`, `/` is
     /// `[]`. Never `.` or `..`, and without control characters.
-    public var path: [String]
+    package var path: [String]
     /// The query's names and values, decoded, in their order.
-    public var query: [(name: String, value: String)] { queryNames.indices.map { (queryNames[$0], queryValues[$0]) } }
+    package var query: [(name: String, value: String)] { queryNames.indices.map { (queryNames[$0], queryValues[$0]) } }
 
     var queryNames: [String] = []
     var queryValues: [String] = []
@@ -32,8 +32,8 @@ public struct HTTPRequest: Hashable, Sendable {
     }
 
     /// The first value of a name in the query.
-    public func parameter(_ name: String) -> String? { queryNames.firstIndex(of: name).map { queryValues[$0] } }
+    package func parameter(_ name: String) -> String? { queryNames.firstIndex(of: name).map { queryValues[$0] } }
 
     /// The value of a header field, by its name in lower case.
-    public func field(_ name: String) -> String? { fields[name] }
+    package func field(_ name: String) -> String? { fields[name] }
 }

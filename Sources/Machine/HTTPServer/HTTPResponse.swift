@@ -1,30 +1,30 @@
 import Basics
 
 /// One whole answer. Its length is always told beforehand (Content-Length), and nothing is cached on the way.
-public struct HTTPResponse: Sendable {
+package struct HTTPResponse: Sendable {
     /// The result.
-    public var status: HTTPStatus
+    package var status: HTTPStatus
     /// The media type of the body; empty for none.
-    public var contentType: String
+    package var contentType: String
     /// Further header fields; names and values must be fit for a header.
-    public var fields: [(name: String, value: String)] = []
+    package var fields: [(name: String, value: String)] = []
     /// The body.
-    public var body: [UInt8]
+    package var body: [UInt8]
 
     /// An answer with a body.
-    public init(_ status: HTTPStatus = .ok, contentType: String, body: [UInt8]) {
+    package init(_ status: HTTPStatus = .ok, contentType: String, body: [UInt8]) {
         self.status = status
         self.contentType = contentType
         self.body = body
     }
 
     /// An answer for people, in one line.
-    public init(_ status: HTTPStatus, text: String) {
+    package init(_ status: HTTPStatus, text: String) {
         self.init(status, contentType: "text/plain; charset=utf-8", body: Array((text + "\n").utf8))
     }
 
     /// An answer in JSON.
-    public static func json(_ status: HTTPStatus = .ok, _ body: borrowing ByteWriter) -> HTTPResponse {
+    package static func json(_ status: HTTPStatus = .ok, _ body: borrowing ByteWriter) -> HTTPResponse {
         HTTPResponse(status, contentType: "application/json", body: body.array())
     }
 }

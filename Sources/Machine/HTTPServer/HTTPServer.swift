@@ -8,7 +8,7 @@ import Basics
 import Platform
 
 /// Answers the requests of one server.
-public protocol HTTPHandler: AnyObject {
+package protocol HTTPHandler: AnyObject {
     /// Answers by way of `reply`, now or later.
     func respond(to request: HTTPRequest, _ reply: HTTPReply)
 
@@ -26,36 +26,36 @@ public protocol HTTPHandler: AnyObject {
 
 extension HTTPHandler {
     /// No.
-    public func answersAnyHost(_ request: HTTPRequest) -> Bool { false }
+    package func answersAnyHost(_ request: HTTPRequest) -> Bool { false }
 
     /// False.
-    public func isHealthCheck(_ request: HTTPRequest) -> Bool { false }
+    package func isHealthCheck(_ request: HTTPRequest) -> Bool { false }
 
     /// False.
-    public func isFile(_ request: HTTPRequest) -> Bool { false }
+    package func isFile(_ request: HTTPRequest) -> Bool { false }
 }
 
 /// What a server did since it started.
-public struct HTTPCounters: Hashable, Sendable {
+package struct HTTPCounters: Hashable, Sendable {
     /// Answers by status, refusals among them.
-    public internal(set) var answers: [HTTPStatus: Int] = [:]
+    package internal(set) var answers: [HTTPStatus: Int] = [:]
     /// Connections accepted.
-    public internal(set) var connections = 0
+    package internal(set) var connections = 0
     /// Connections that gave way to newer ones, or were turned away with 503.
-    public internal(set) var displacedConnections = 0
+    package internal(set) var displacedConnections = 0
     /// Event streams whose readers did not keep up.
-    public internal(set) var droppedEventStreams = 0
+    package internal(set) var droppedEventStreams = 0
 }
 
 /// One listening HTTP port.
-public final class HTTPServer {
+package final class HTTPServer {
     /// What was served.
-    public internal(set) var counters = HTTPCounters()
+    package internal(set) var counters = HTTPCounters()
 
     let platform: any Platform
     let options: HTTPServerOptions
     /// The names under which it may be asked; those of the options at first.
-    public lazy var hosts = options.hosts
+    package lazy var hosts = options.hosts
     private(set) weak var handler: (any HTTPHandler)?
     private(set) var isStopping = false
     private var listener: (any Listener)?
@@ -64,7 +64,7 @@ public final class HTTPServer {
     private lazy var sweepTimer = platform.makeTimer { [weak self] in self?.sweep() }
 
     /// A server that does not listen yet.
-    public init(platform: any Platform, options: HTTPServerOptions = HTTPServerOptions(), handler: any HTTPHandler) {
+    package init(platform: any Platform, options: HTTPServerOptions = HTTPServerOptions(), handler: any HTTPHandler) {
         self.platform = platform
         self.options = options
         self.handler = handler
@@ -72,16 +72,16 @@ public final class HTTPServer {
     }
 
     /// Where it listens, with the port the system chose; nil before `start` and after `stop`.
-    public var address: Address? { listener?.address }
+    package var address: Address? { listener?.address }
 
     /// Connections open now.
-    public var openConnections: Int { connections.count }
+    package var openConnections: Int { connections.count }
 
     /// Event streams open now.
-    public var openEventStreams: Int { connections.values.count(where: \.isStreaming) }
+    package var openEventStreams: Int { connections.values.count(where: \.isStreaming) }
 
     /// Opens the port.
-    public func start(at address: Address) throws(PlatformError) {
+    package func start(at address: Address) throws(PlatformError) {
         var streams = StreamOptions()
         // Some more than are served, so that the next one gets an answer; far more are closed unheard.
         streams.connectionLimit = options.connections + 32
@@ -91,7 +91,7 @@ public final class HTTPServer {
     }
 
     /// Closes the port and, once their answers have left, all connections.
-    public func stop() {
+    package func stop() {
         isStopping = true
         listener?.close()
         listener = nil
@@ -141,7 +141,7 @@ public final class HTTPServer {
 
 extension HTTPServer: ListenerHandler {
     /// Gives each connection its handler.
-    public func accept(_ stream: any ByteStream) -> (any StreamHandler)? {
+    package func accept(_ stream: any ByteStream) -> (any StreamHandler)? {
         guard !isStopping else { return nil }
         counters.connections += 1
         let isFull = connections.count >= options.connections

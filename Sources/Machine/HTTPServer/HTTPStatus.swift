@@ -1,5 +1,5 @@
 /// The result of a request (RFC 9110 section 15): those that this server and its handlers give.
-public enum HTTPStatus: Int, Hashable, Sendable, CaseIterable {
+package enum HTTPStatus: Int, Hashable, Sendable, CaseIterable {
     case ok = 200
     case noContent = 204
     /// The request is no HTTP, or holds something that nobody may send.

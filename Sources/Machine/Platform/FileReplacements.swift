@@ -2,25 +2,25 @@
 ///
 /// A later content takes the place of the one that waits, and whoever waited for that waits for the later one. A flood of changes costs
 /// no flood of copies, and no longer than two writes.
-public struct FileReplacements {
+package struct FileReplacements {
     /// What is to be written at once.
-    public struct Replacement {
+    package struct Replacement {
         /// The file's new content.
-        public var content: [UInt8]
+        package var content: [UInt8]
         /// Whether the old one is kept beside it.
-        public var backup: Bool
+        package var backup: Bool
         /// Who waits for it.
-        public var completions: [(PlatformError?) -> Void]
+        package var completions: [(PlatformError?) -> Void]
     }
 
     /// By path under way: what comes next, if anything does.
     private var waiting: [String: Replacement?] = [:]
 
     /// Nothing to write.
-    public init() {}
+    package init() {}
 
     /// Takes a content in; answers it if it is to be written now.
-    public mutating func add(
+    package mutating func add(
         _ path: String, _ content: [UInt8], backup: Bool, _ completion: @escaping (PlatformError?) -> Void
     ) -> Replacement? {
         let replacement = Replacement(content: content, backup: backup, completions: [completion])
@@ -41,7 +41,7 @@ public struct FileReplacements {
     }
 
     /// A path has been written; answers what is to be written there next.
-    public mutating func next(_ path: String) -> Replacement? {
+    package mutating func next(_ path: String) -> Replacement? {
         let next = waiting.removeValue(forKey: path) ?? nil
         if next != nil { waiting[path] = .some(nil) }
         return next

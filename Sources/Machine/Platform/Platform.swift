@@ -48,7 +48,7 @@ public protocol Platform: AnyObject {
 }
 
 /// Addresses of one name that `Platform.resolve` gives at most: as many peers as a full mesh of nodes has.
-public let resolvedAddressLimit = 16
+package let resolvedAddressLimit = 16
 
 /// A one-shot timer that can be started again and again.
 public protocol PlatformTimer: AnyObject {

@@ -3,21 +3,21 @@ import Basics
 /// A platform's running timers, in the order of their deadlines, equal ones in the order of their starts (a binary heap).
 ///
 /// It does not retain them: a timer that is released is cancelled.
-public struct TimerHeap {
+package struct TimerHeap {
     private var timers: [Unmanaged<HeapTimer>] = []
     private var starts: UInt64 = 0
 
     /// No timers.
-    public init() {}
+    package init() {}
 
     /// Whose deadline is the earliest.
-    public var first: HeapTimer? { timers.first?.takeUnretainedValue() }
+    package var first: HeapTimer? { timers.first?.takeUnretainedValue() }
 
     /// The number of the last start, for `takeDue`.
-    public var lastStart: UInt64 { starts }
+    package var lastStart: UInt64 { starts }
 
     /// Starts a timer, anew if it runs; answers whether it is the first now.
-    public mutating func start(_ timer: HeapTimer, at deadline: Instant) -> Bool {
+    package mutating func start(_ timer: HeapTimer, at deadline: Instant) -> Bool {
         cancel(timer)
         timer.deadline = deadline
         starts += 1
@@ -29,7 +29,7 @@ public struct TimerHeap {
     }
 
     /// Stops a timer, if it runs.
-    public mutating func cancel(_ timer: HeapTimer) {
+    package mutating func cancel(_ timer: HeapTimer) {
         guard let position = timer.position else { return }
         timer.position = nil
         let last = timers.removeLast()
@@ -40,14 +40,14 @@ public struct TimerHeap {
     }
 
     /// Stops all.
-    public mutating func cancelAll() {
+    package mutating func cancelAll() {
         for timer in timers { timer._withUnsafeGuaranteedRef { $0.position = nil } }
         timers.removeAll()
     }
 
     /// Takes the first timer if it is due and its start was not later than `start`: what a handler starts waits for the next
     /// turn, so that streams get theirs.
-    public mutating func takeDue(_ now: Instant, upTo start: UInt64) -> HeapTimer? {
+    package mutating func takeDue(_ now: Instant, upTo start: UInt64) -> HeapTimer? {
         guard let first, first.deadline <= now, first.order <= start else { return nil }
         cancel(first)
         return first
@@ -95,7 +95,7 @@ public struct TimerHeap {
 }
 
 /// Whoever lets the timers of a `TimerHeap` run.
-public protocol TimerOwner: AnyObject {
+package protocol TimerOwner: AnyObject {
     /// Starts a timer, anew if it runs.
     func start(_ timer: HeapTimer, at deadline: Instant)
     /// Stops a timer, if it runs.
@@ -103,11 +103,11 @@ public protocol TimerOwner: AnyObject {
 }
 
 /// A timer that has a place in a heap while it runs; it costs memory only.
-public final class HeapTimer: PlatformTimer {
+package final class HeapTimer: PlatformTimer {
     /// When it is due, if it runs.
-    public fileprivate(set) var deadline = Instant.zero
+    package fileprivate(set) var deadline = Instant.zero
     /// What is called then.
-    public let handler: () -> Void
+    package let handler: () -> Void
     private let owner: any TimerOwner
     /// Counts starts: equal deadlines fire in the order they were started.
     fileprivate var order: UInt64 = 0
@@ -115,14 +115,14 @@ public final class HeapTimer: PlatformTimer {
     fileprivate var position: Int?
 
     /// A timer that does not run.
-    public init(_ owner: any TimerOwner, _ handler: @escaping () -> Void) {
+    package init(_ owner: any TimerOwner, _ handler: @escaping () -> Void) {
         (self.owner, self.handler) = (owner, handler)
     }
 
     deinit { owner.cancel(self) }
 
     /// See `PlatformTimer`.
-    public func start(at instant: Instant) { owner.start(self, at: instant) }
+    package func start(at instant: Instant) { owner.start(self, at: instant) }
     /// See `PlatformTimer`.
-    public func cancel() { owner.cancel(self) }
+    package func cancel() { owner.cancel(self) }
 }

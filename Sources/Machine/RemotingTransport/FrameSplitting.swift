@@ -7,7 +7,7 @@ extension Consumption {
     ///
     /// - Parameter limit: the largest whole frame accepted, in bytes.
     /// - Throws: the first frame's error, or what `handle` throws; frames before it have been handled.
-    @inlinable public static func frames(
+    @inlinable package static func frames(
         in bytes: UnsafeRawBufferPointer, limit: Int = FrameLimits.frameBytes,
         _ handle: (Frame) throws(RemotingError) -> Bool
     ) throws(RemotingError) -> Consumption {

@@ -6,7 +6,7 @@ import Platform
 import Remoting
 
 /// Hears the requests of all peers of a `RemotingServer`.
-public protocol RemotingServerHandler: AnyObject {
+package protocol RemotingServerHandler: AnyObject {
     /// A request, or an answer to a request of ours. Answer requests with `peer.send`, now or later.
     func received(_ command: RemotingCommand, from peer: RemotingPeer)
     /// The last call for this peer.
@@ -14,9 +14,9 @@ public protocol RemotingServerHandler: AnyObject {
 }
 
 /// Accepts connections and turns their bytes into commands.
-public final class RemotingServer {
+package final class RemotingServer {
     /// Where it listens, with the port the system chose.
-    public var address: Address { listener.address }
+    package var address: Address { listener.address }
 
     private let listener: any Listener
     private let acceptor: Acceptor
@@ -24,7 +24,7 @@ public final class RemotingServer {
     /// Listens at once.
     ///
     /// - Parameter handler: held weakly; it must outlive the server.
-    public init(
+    package init(
         platform: any Platform, address: Address, options: StreamOptions = .init(),
         handler: any RemotingServerHandler
     ) throws(PlatformError) {
@@ -33,7 +33,7 @@ public final class RemotingServer {
     }
 
     /// Stops listening and closes every connection after its answers are sent.
-    public func close() {
+    package func close() {
         listener.close()
         for peer in acceptor.peers.values.sorted(by: { $0.id < $1.id }) { peer.close() }
     }
@@ -53,11 +53,11 @@ private final class Acceptor: ListenerHandler {
 }
 
 /// One accepted connection.
-public final class RemotingPeer {
+package final class RemotingPeer {
     /// Unique among the platform's streams.
-    public let id: UInt64
+    package let id: UInt64
     /// The other end.
-    public let remoteAddress: Address
+    package let remoteAddress: Address
 
     private var stream: (any ByteStream)?
     private weak var handler: (any RemotingServerHandler)?
@@ -76,7 +76,7 @@ public final class RemotingPeer {
     }
 
     /// Sends an answer, or a request of ours. Ignored once the connection has ended.
-    public func send(_ command: RemotingCommand) {
+    package func send(_ command: RemotingCommand) {
         guard let stream else { return }
         command.encode(into: &outbox)
         if isDelivering { return }
@@ -86,15 +86,15 @@ public final class RemotingPeer {
     }
 
     /// Closes after what was sent has left.
-    public func close() { stream?.closeAfterWriting() }
+    package func close() { stream?.closeAfterWriting() }
 }
 
 extension RemotingPeer: StreamHandler {
     /// Nothing to do yet: the peer speaks first.
-    public func streamOpened(_ stream: any ByteStream) {}
+    package func streamOpened(_ stream: any ByteStream) {}
 
     /// Hands each frame on, and sends the answers made meanwhile in one write.
-    public func stream(
+    package func stream(
         _ stream: any ByteStream, received bytes: UnsafeRawBufferPointer, output: inout ByteWriter
     ) -> Consumption {
         isDelivering = true
@@ -117,7 +117,7 @@ extension RemotingPeer: StreamHandler {
     }
 
     /// Tells the handler that this peer is gone.
-    public func streamClosed(_ stream: any ByteStream, reason: CloseReason) {
+    package func streamClosed(_ stream: any ByteStream, reason: CloseReason) {
         self.stream = nil
         onClosed()
         handler?.closed(self)

@@ -9,12 +9,12 @@ import COpenSSL
 ///   - keyMaterial: bytes of a pre-shared key, or any other bytes that all nodes of the cluster have.
 ///   - label: the cluster's label.
 /// - Returns: 16 bytes.
-public func deriveHashKey(from keyMaterial: [UInt8], label: String) -> [UInt8] {
+package func deriveHashKey(from keyMaterial: [UInt8], label: String) -> [UInt8] {
     derive(16, from: keyMaterial, use: "hash key", context: [UInt8](label.utf8))
 }
 
 /// Eight bytes that differ when the keys differ, and that say nothing about the key: safe to tell a peer, or anybody.
-public func fingerprint(of key: [UInt8]) -> UInt64 {
+package func fingerprint(of key: [UInt8]) -> UInt64 {
     derive(8, from: key, use: "fingerprint").reduce(0) { $0 << 8 | UInt64($1) }
 }
 

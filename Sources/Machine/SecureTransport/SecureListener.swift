@@ -1,7 +1,7 @@
 import Platform
 
 /// Puts TLS between a listening socket and a handler of connections: give it to `Platform.listen`.
-public final class SecureListener: ListenerHandler {
+package final class SecureListener: ListenerHandler {
     private let platform: any Platform
     private let context: () -> TLSContext
     private let options: SecureOptions
@@ -11,7 +11,7 @@ public final class SecureListener: ListenerHandler {
     ///   - context: of the server's side; asked for each connection, since certificates are renewed.
     ///   - handler: hears of every accepted connection at once, as a stream that is not open yet; its stream handler
     ///     hears `streamOpened` after the handshake, or else only `streamClosed`.
-    public init(
+    package init(
         on platform: any Platform, context: @autoclosure @escaping () -> TLSContext, options: SecureOptions = .init(),
         handler: any ListenerHandler
     ) {
@@ -23,7 +23,7 @@ public final class SecureListener: ListenerHandler {
     }
 
     /// For the platform.
-    public func accept(_ stream: any ByteStream) -> (any StreamHandler)? {
+    package func accept(_ stream: any ByteStream) -> (any StreamHandler)? {
         let secure = SecureStream.accept(stream, on: platform, context: context(), secure: options)
         guard let inner = handler.accept(secure) else { return nil }
         secure.setHandler(inner)

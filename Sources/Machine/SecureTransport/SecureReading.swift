@@ -9,13 +9,13 @@ extension SecureStream {
     private static let batchBytes = 64 << 10
 
     /// Stops delivering bytes; the handshake goes on.
-    public func pauseReading() {
+    package func pauseReading() {
         isPaused = true
         if phase == .open { outer.pauseReading() }
     }
 
     /// Delivers again: first what was left unconsumed, then new bytes.
-    public func resumeReading() {
+    package func resumeReading() {
         guard isPaused else { return }
         isPaused = false
         guard phase == .open else { return }

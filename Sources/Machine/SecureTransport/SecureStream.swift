@@ -15,9 +15,9 @@ import Platform
 /// As with a plain stream, the handler hears `streamOpened` at most once (after the handshake) and `streamClosed` exactly
 /// once, also when the handshake fails, with `.secure` and what to do about it. `closeAfterWriting` ends in order. After
 /// `close` with bytes unsent, or inside `received`, the peer hears `.secure(.truncated)`, since something may be missing.
-public final class SecureStream: ByteStream {
+package final class SecureStream: ByteStream {
     /// What every TLS connection begins with: the type of a handshake record.
-    public static let firstByte: UInt8 = 22
+    package static let firstByte: UInt8 = 22
 
     /// There is no way back.
     enum Phase { case connecting, handshaking, open, draining, closed }
@@ -84,7 +84,7 @@ public final class SecureStream: ByteStream {
     /// - Parameters:
     ///   - timeout: for the connection; the handshake has its own, `SecureOptions.handshakeTimeout`.
     ///   - context: of the client's side.
-    public static func connect(
+    package static func connect(
         on platform: any Platform, to address: Address, timeout: Duration, options: StreamOptions = .init(),
         context: TLSContext, secure: SecureOptions = .init(), handler: any StreamHandler
     ) -> SecureStream {
@@ -109,7 +109,7 @@ public final class SecureStream: ByteStream {
     ///
     /// `SecureListener` does both. Directly of use where plain and secured connections share a port: a handler that has
     /// looked at the first byte hands on `streamOpened` and the calls that follow.
-    public static func accept(
+    package static func accept(
         _ stream: any ByteStream, on platform: any Platform, context: TLSContext, secure: SecureOptions = .init()
     ) -> SecureStream {
         precondition(context.side == .server, "a client's context to accept with")
@@ -117,7 +117,7 @@ public final class SecureStream: ByteStream {
     }
 
     /// Who hears of this stream from now on; set once, before anything arrives.
-    public func setHandler(_ handler: any StreamHandler) {
+    package func setHandler(_ handler: any StreamHandler) {
         precondition(inner == nil, "a secured stream with two handlers")
         inner = handler
     }
@@ -125,18 +125,18 @@ public final class SecureStream: ByteStream {
     // MARK: What the stream below knows
 
     /// That of the stream below.
-    public var id: UInt64 { outer.id }
+    package var id: UInt64 { outer.id }
     /// That of the stream below.
-    public var remoteAddress: Address { outer.remoteAddress }
+    package var remoteAddress: Address { outer.remoteAddress }
     /// That of the stream below.
-    public var localAddress: Address? { outer.localAddress }
+    package var localAddress: Address? { outer.localAddress }
     /// That of the stream below.
-    public var machineSilence: Duration? { outer.machineSilence }
+    package var machineSilence: Duration? { outer.machineSilence }
     /// Watched over the stream below.
-    public func watchMachine() { outer.watchMachine() }
+    package func watchMachine() { outer.watchMachine() }
 
     /// What was agreed on; nil until open and once closed.
-    public var session: SecureSession? { phase == .open || phase == .draining ? engine.session : nil }
+    package var session: SecureSession? { phase == .open || phase == .draining ? engine.session : nil }
 
     /// Whether the client has asked for HTTP/2 in the handshake, as gRPC does, and has sent no data.
     package var wantsHTTP2: Bool { engine.transit.pointee.wantsHTTP2 }
@@ -195,7 +195,7 @@ public final class SecureStream: ByteStream {
     // MARK: Ending
 
     /// Closes now and drops queued bytes; `streamClosed` follows, later and exactly once, with `.local`.
-    public func close() {
+    package func close() {
         guard phase != .closed else { return }
         // Nothing is lost, so the peer may know that this is the end. Inside `received` there is output to be dropped.
         let isInOrder = phase == .open && !engine.isLent && outer.unsentBytes == 0
@@ -205,14 +205,14 @@ public final class SecureStream: ByteStream {
     }
 
     /// Closes as `close` does, but breaks the connection below.
-    public func reset() {
+    package func reset() {
         guard phase != .closed else { return }
         phase = .closed
         outer.reset()
     }
 
     /// Sends what was written and then that nothing will follow, and closes; `streamClosed` follows with `.local`.
-    public func closeAfterWriting() {
+    package func closeAfterWriting() {
         switch phase {
         case .connecting where !early.isEmpty, .handshaking where !early.isEmpty: drainsWhenOpen = true
         case .connecting, .handshaking: close()
@@ -266,10 +266,10 @@ extension SecureStream: ResolvingStream {
 
 extension SecureStream: StreamHandler {
     /// For the platform: the stream below is up.
-    public func streamOpened(_ stream: any ByteStream) { outerOpened() }
+    package func streamOpened(_ stream: any ByteStream) { outerOpened() }
 
     /// For the platform: records.
-    public func stream(
+    package func stream(
         _ stream: any ByteStream, received bytes: UnsafeRawBufferPointer, output: inout ByteWriter
     ) -> Consumption {
         // Every record leaves in the order in which it was encrypted: during this call, through `output`.
@@ -281,7 +281,7 @@ extension SecureStream: StreamHandler {
     }
 
     /// For the platform: the stream below has ended.
-    public func streamClosed(_ stream: any ByteStream, reason: CloseReason) { outerClosed(reason) }
+    package func streamClosed(_ stream: any ByteStream, reason: CloseReason) { outerClosed(reason) }
 }
 
 /// Stands for the stream below while `Platform.connect` makes it.

@@ -8,13 +8,13 @@ extension SecureStream {
     private static let chunkBytes = 64 << 10
 
     /// Bytes that wait, for the handshake or for the socket; the latter with 22 bytes of TLS to every 16 KiB.
-    public var unsentBytes: Int {
+    package var unsentBytes: Int {
         // What a read's output holds already the stream below does not know of: `streamOpened` may write at length.
         phase == .closed ? 0 : outer.unsentBytes + engine.lentBytes + early.count + afterOutput.count
     }
 
     /// Encrypts and sends bytes in order; before the stream is open they wait for it.
-    public func write(_ bytes: UnsafeRawBufferPointer) {
+    package func write(_ bytes: UnsafeRawBufferPointer) {
         guard bytes.count > 0 else { return }
         if waitsForHandshake {
             early.append(contentsOf: bytes)

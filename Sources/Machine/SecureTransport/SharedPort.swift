@@ -5,7 +5,7 @@ import Basics
 import Platform
 
 /// Lets connections that begin with a TLS record speak TLS, and others as they are: give it to `Platform.listen`.
-public final class SharedPortListener: ListenerHandler {
+package final class SharedPortListener: ListenerHandler {
     private let platform: any Platform
     private let context: TLSContext
     private let handler: any ListenerHandler
@@ -14,13 +14,13 @@ public final class SharedPortListener: ListenerHandler {
     ///   - context: of the server's side.
     ///   - handler: hears of every accepted connection at once; its stream handler hears `streamOpened` with the first byte of
     ///     a plain connection, or after the handshake of a TLS one.
-    public init(on platform: any Platform, context: TLSContext, handler: any ListenerHandler) {
+    package init(on platform: any Platform, context: TLSContext, handler: any ListenerHandler) {
         precondition(context.side == .server, "a client's context to listen with")
         (self.platform, self.context, self.handler) = (platform, context, handler)
     }
 
     /// For the platform.
-    public func accept(_ stream: any ByteStream) -> (any StreamHandler)? {
+    package func accept(_ stream: any ByteStream) -> (any StreamHandler)? {
         let shared = SharedPortStream(stream, platform, context)
         guard let inner = handler.accept(shared) else { return nil }
         shared.inner = inner

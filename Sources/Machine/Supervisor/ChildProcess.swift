@@ -5,16 +5,16 @@ import Glibc
 import Platform
 
 /// One process that we started.
-public final class ChildProcess {
+package final class ChildProcess {
     /// How a process ended.
-    public enum Ending: Hashable, Sendable, CustomStringConvertible {
+    package enum Ending: Hashable, Sendable, CustomStringConvertible {
         /// It exited with this status.
         case exited(Int32)
         /// This signal ended it.
         case signalled(Int32)
 
         /// `exit status 1`, `signal 9`.
-        public var description: String {
+        package var description: String {
             switch self {
             case .exited(let status): "exit status \(status)"
             case .signalled(let number): "signal \(number)"
@@ -23,11 +23,11 @@ public final class ChildProcess {
     }
 
     /// For people: `ns-1`, `broker-a:0`.
-    public let name: String
+    package let name: String
     /// The process id; after `ending` is set it may belong to another process.
-    public let processID: pid_t
+    package let processID: pid_t
     /// Nil while it runs.
-    public private(set) var ending: Ending?
+    package private(set) var ending: Ending?
 
     private init(name: String, processID: pid_t) {
         self.name = name
@@ -41,7 +41,7 @@ public final class ChildProcess {
     ///   - arguments: without the program's own name.
     ///   - output: a file that is made or emptied; its directory must exist.
     /// - Throws: `PlatformError` when the file or the program cannot be opened.
-    public static func start(
+    package static func start(
         name: String, executable: String, arguments: [String], output: String
     ) throws(PlatformError) -> ChildProcess {
         var actions = posix_spawn_file_actions_t()
@@ -82,7 +82,7 @@ public final class ChildProcess {
     }
 
     /// Sends a signal, unless it has ended.
-    public func signal(_ number: Int32) {
+    package func signal(_ number: Int32) {
         if ending == nil { kill(processID, number) }
     }
 

@@ -3,22 +3,22 @@ import Glibc
 import Platform
 
 /// A group of child processes that live and end together.
-public final class Supervisor {
+package final class Supervisor {
     /// All children, in the order of their start.
-    public private(set) var children: [ChildProcess] = []
+    package private(set) var children: [ChildProcess] = []
     /// Called when a child has ended, also during `stop`.
-    public var onEnded: ((ChildProcess) -> Void)?
+    package var onEnded: ((ChildProcess) -> Void)?
 
     private let platform: any Platform
     private lazy var deadline = platform.makeTimer { [weak self] in self?.killAll() }
     private var onStopped: (() -> Void)?
 
     /// Calls `childEnded` must be wired to SIGCHLD by the owner.
-    public init(platform: any Platform) { self.platform = platform }
+    package init(platform: any Platform) { self.platform = platform }
 
     /// Starts one more child (see `ChildProcess.start`).
     @discardableResult
-    public func start(
+    package func start(
         name: String, executable: String, arguments: [String], output: String
     ) throws(PlatformError) -> ChildProcess {
         let child = try ChildProcess.start(name: name, executable: executable, arguments: arguments, output: output)
@@ -27,13 +27,13 @@ public final class Supervisor {
     }
 
     /// Looks for children that have ended. SIGCHLD says that there may be some, not which.
-    public func childEnded() {
+    package func childEnded() {
         for child in children where child.reap() { onEnded?(child) }
         finishStopIfDone()
     }
 
     /// Sends SIGTERM to all, SIGKILL to those left after `grace`, and calls back when none runs.
-    public func stop(grace: Duration, completion: @escaping () -> Void) {
+    package func stop(grace: Duration, completion: @escaping () -> Void) {
         guard onStopped == nil else { return }
         onStopped = completion
         // A paused process would not hear SIGTERM.

@@ -1,7 +1,7 @@
 /// Durations for people.
-public enum DurationText {
+package enum DurationText {
     /// `0.4 s`, `12 s`, `3 m 20 s`, `2 h 5 m`, `3 d 4 h`.
-    public static func short(_ milliseconds: Int64) -> String {
+    package static func short(_ milliseconds: Int64) -> String {
         let tenths = max(0, milliseconds) / 100
         let seconds = tenths / 10
         switch seconds {
@@ -15,10 +15,10 @@ public enum DurationText {
 }
 
 /// `a`, `a and b`, `a, b and c`.
-public func enumeration(_ words: [String]) -> String {
+package func enumeration(_ words: [String]) -> String {
     guard words.count > 1, let last = words.last else { return words.first ?? "" }
     return words.dropLast().joined(separator: ", ") + " and " + last
 }
 
 /// `1 topic`, `2 topics`.
-public func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+package func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }

@@ -2,9 +2,9 @@
 ///
 /// A painted text and the names in it are one string until it is printed. So a colour is first a mark that no name can contain,
 /// because it has a number that only this process knows. `forTerminal` turns the marks into ANSI sequences.
-public struct Palette: Sendable {
+package struct Palette: Sendable {
     /// The colours in use.
-    public enum Colour: Int, Sendable {
+    package enum Colour: Int, Sendable {
         /// What is wrong.
         case red = 31
         /// What is right.
@@ -17,16 +17,16 @@ public struct Palette: Sendable {
     static let markStart = "\u{1B}[\(UInt64.random(in: .min ... .max));"
 
     /// Whether to colour at all.
-    public var isOn: Bool
+    package var isOn: Bool
 
     /// Colours, or does not.
-    public init(isOn: Bool) { self.isOn = isOn }
+    package init(isOn: Bool) { self.isOn = isOn }
 
     /// Ends a colour; empty without colours.
     package var reset: String { isOn ? Self.markStart + "0m" : "" }
 
     /// The text in a colour, or as it is.
-    public func paint(_ text: String, _ colour: Colour) -> String {
+    package func paint(_ text: String, _ colour: Colour) -> String {
         isOn ? "\(Self.markStart)\(colour.rawValue)m\(text)\(reset)" : text
     }
 }

@@ -3,7 +3,7 @@
 
 /// A line that can be printed: what would move the cursor, break the line, set a colour or turn the writing direction is replaced by
 /// U+FFFD. The marks of `Palette` stay.
-public func printable(_ line: String) -> String { cleaned(line, markStart: Palette.markStart) }
+package func printable(_ line: String) -> String { cleaned(line, markStart: Palette.markStart) }
 
 /// The same with the marks of `Palette` as ANSI sequences, for writing out.
 package func forTerminal(_ line: String) -> String { cleaned(line, markStart: "\u{1B}[") }
@@ -25,7 +25,7 @@ private func cleaned(_ line: String, markStart: String) -> String {
 }
 
 /// JSON that can be printed: what `printable` would replace is written as an escape, so the values stay the same.
-public func printableJSON(_ json: String) -> String {
+package func printableJSON(_ json: String) -> String {
     if json.unicodeScalars.allSatisfy({ !$0.steersTerminals }) { return json }
     return json.unicodeScalars.map { $0.steersTerminals ? "\\u" + hexadecimal($0.value, digits: 4) : String($0) }
         .joined()
@@ -47,7 +47,7 @@ extension Unicode.Scalar {
 }
 
 /// A text as one cell of a CSV file. An apostrophe keeps spreadsheets from running what begins like a formula.
-public func csvCell(_ text: String) -> String {
+package func csvCell(_ text: String) -> String {
     let first = text.unicodeScalars.first { !$0.properties.isWhitespace }
     let isNumber = text.allSatisfy { $0.isNumber || "+-.".contains($0) } && Double(text) != nil
     let isFormula = first.map { "=+-@＝＋－＠".unicodeScalars.contains($0) } ?? false

@@ -1,7 +1,7 @@
 /// Rows of cells with aligned columns, for terminals.
-public struct TextTable: Sendable {
+package struct TextTable: Sendable {
     /// A column's title and alignment.
-    public enum Column: Sendable {
+    package enum Column: Sendable {
         /// Flush left.
         case left(String)
         /// Flush right, for numbers.
@@ -21,13 +21,13 @@ public struct TextTable: Sendable {
     package var count: Int { rows.count }
 
     /// An empty table.
-    public init(_ columns: [Column]) { self.columns = columns }
+    package init(_ columns: [Column]) { self.columns = columns }
 
     /// Adds a row; missing cells are empty, and the last given cell of a short row may run over them.
-    public mutating func add(_ cells: [String]) { rows.append(cells.map(printable)) }
+    package mutating func add(_ cells: [String]) { rows.append(cells.map(printable)) }
 
     /// The table without as many of the named columns, in this order, as it takes to be no wider than `width`.
-    public func fitted(to width: Int, dropping titles: [String]) -> TextTable {
+    package func fitted(to width: Int, dropping titles: [String]) -> TextTable {
         var table = self
         for title in titles where (table.lines.map(Self.columns).max() ?? 0) > width {
             guard let index = table.columns.firstIndex(where: { $0.title == title }) else { continue }
@@ -43,7 +43,7 @@ public struct TextTable: Sendable {
 
     /// The lines of the table. If it is wider than `width`, the further columns continue in blocks below, each with the first
     /// `repeating` columns again.
-    public func blocks(width: Int, repeating: Int) -> [String] {
+    package func blocks(width: Int, repeating: Int) -> [String] {
         func part(_ range: Range<Int>) -> [String] {
             let indices = Array(0..<repeating) + range
             var table = TextTable(indices.map { columns[$0] })
@@ -65,7 +65,7 @@ public struct TextTable: Sendable {
     }
 
     /// The title line and the rows, each without blanks at its end.
-    public var lines: [String] {
+    package var lines: [String] {
         var widths = columns.map { Self.columns($0.title) }
         for row in rows {
             for (index, cell) in row.enumerated() where index + 1 < row.count || row.count == columns.count {

@@ -2,7 +2,7 @@
 ///
 /// A word is never broken, even if it is longer. Neither is a command of `hearsay` or `mqadmin`, or a setting with its list, because
 /// users paste them.
-public func wrapped(_ text: String, to width: Int, indent: Int = 0) -> [String] {
+package func wrapped(_ text: String, to width: Int, indent: Int = 0) -> [String] {
     guard TextTable.columns(text) > width else { return [text] }
     let margin = String(repeating: " ", count: indent)
     var lines: [String] = []

@@ -8,11 +8,11 @@ import Basics
 import Remoting
 
 /// The rules in force, and the accounts and hosts that they refer to.
-public struct AccessPolicy: Sendable {
+package struct AccessPolicy: Sendable {
     /// Per class: networks, and whether an account is needed.
-    public var rules: AccessRules
+    package var rules: AccessRules
     /// Who may sign; nil without an accounts file. A file without accounts still requires a signature, and so admits nobody.
-    public var accounts: Accounts?
+    package var accounts: Accounts?
     /// The addresses of the cluster's nodes.
     package var nodeHosts: [AddressBlock] = []
     /// The addresses of this host's interfaces.
@@ -24,13 +24,13 @@ public struct AccessPolicy: Sendable {
     private static let clientCodes = [RequestCode.getRouteInfoByTopic, RequestCode.getBrokerClusterInfo]
 
     /// A policy that knows no node's address yet.
-    public init(rules: AccessRules = AccessRules(), accounts: Accounts? = nil) {
+    package init(rules: AccessRules = AccessRules(), accounts: Accounts? = nil) {
         (self.rules, self.accounts) = (rules, accounts)
     }
 
     /// The classes that need no look at single requests from there: never administration, each request of which is written
     /// down.
-    public func unconditional(for origin: RequestOrigin) -> RequestClasses {
+    package func unconditional(for origin: RequestOrigin) -> RequestClasses {
         var classes: RequestClasses = []
         for requestClass in [RequestClass.lookup, .register] where !rules[requestClass].needsAccount {
             if admits(requestClass, from: origin) { classes.insert(RequestClasses(requestClass)) }
@@ -53,7 +53,7 @@ public struct AccessPolicy: Sendable {
     /// Whether a request is served.
     ///
     /// Costs a signature only where an account is needed, or to tell who administers.
-    public func judge(
+    package func judge(
         _ header: borrowing CommandHeader, body: UnsafeRawBufferPointer, from origin: RequestOrigin
     ) -> AccessVerdict {
         let requestClass = RequestClass(of: header.code)

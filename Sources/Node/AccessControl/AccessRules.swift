@@ -1,18 +1,18 @@
 import Basics
 
 /// Who may send which class of requests.
-public struct AccessRules: Hashable, Sendable {
+package struct AccessRules: Hashable, Sendable {
     /// What one class asks for.
-    public struct Rule: Hashable, Sendable {
+    package struct Rule: Hashable, Sendable {
         /// From where.
-        public var networks: Networks { didSet { hasDefaultNetworks = false } }
+        package var networks: Networks { didSet { hasDefaultNetworks = false } }
         /// Whether nobody has set `networks`. `AccessPolicy` then limits them to those of lookups.
         package private(set) var hasDefaultNetworks = false
         /// Whether a request must be signed by an account that has the class.
-        public var needsAccount: Bool
+        package var needsAccount: Bool
 
         /// Puts the two together.
-        public init(networks: Networks, needsAccount: Bool = false) {
+        package init(networks: Networks, needsAccount: Bool = false) {
             (self.networks, self.needsAccount) = (networks, needsAccount)
         }
 
@@ -22,22 +22,22 @@ public struct AccessRules: Hashable, Sendable {
     }
 
     /// Default: anybody, as with RocketMQ's.
-    public var lookup = Rule(networks: .everywhere)
+    package var lookup = Rule(networks: .everywhere)
     /// Default: private addresses and the nodes' hosts.
-    public var register = Rule(byDefault: .private)
+    package var register = Rule(byDefault: .private)
     /// Default: this machine only; and, until somebody sets this, `sharesAdministration`.
-    public var administer = Rule(byDefault: .loopback) { didSet { sharesAdministration = false } }
+    package var administer = Rule(byDefault: .loopback) { didSet { sharesAdministration = false } }
     /// Whether topics, key-values and write permissions may also be administered from wherever registrations are taken: who can
     /// register and unregister brokers can do as much harm. Settings are for `administer` alone: RocketMQ's lets anybody change
     /// them, which cost it CVE-2023-37582. Drains outlast every restart, so they need a node's host or an account. True unless
     /// `administer` was set.
-    public private(set) var sharesAdministration = true
+    package private(set) var sharesAdministration = true
 
     /// The defaults above.
-    public init() {}
+    package init() {}
 
     /// RocketMQ's own: everybody may do everything.
-    public static var open: AccessRules {
+    package static var open: AccessRules {
         var rules = AccessRules()
         rules.register.networks = .everywhere
         rules.administer.networks = .everywhere
@@ -45,14 +45,14 @@ public struct AccessRules: Hashable, Sendable {
     }
 
     /// Lets more networks administer, settings too, besides all that is allowed already.
-    public mutating func allowAdministration(from blocks: [AddressBlock]) {
+    package mutating func allowAdministration(from blocks: [AddressBlock]) {
         let shares = sharesAdministration
         administer.networks = Networks(administer.networks.blocks + blocks)
         sharesAdministration = shares
     }
 
     /// The rule of a class.
-    public subscript(requestClass: RequestClass) -> Rule {
+    package subscript(requestClass: RequestClass) -> Rule {
         get {
             switch requestClass {
             case .lookup: lookup
@@ -73,5 +73,5 @@ public struct AccessRules: Hashable, Sendable {
     package var trustsNodes: Bool { register.hasDefaultNetworks || sharesAdministration }
 
     /// Whether any class asks for accounts.
-    public var needAccounts: Bool { RequestClass.allCases.contains { self[$0].needsAccount } }
+    package var needAccounts: Bool { RequestClass.allCases.contains { self[$0].needsAccount } }
 }

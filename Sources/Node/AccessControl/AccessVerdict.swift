@@ -1,5 +1,5 @@
 /// Whether a request is served.
-public enum AccessVerdict: Hashable, Sendable {
+package enum AccessVerdict: Hashable, Sendable {
     /// Yes; the account that signed it, when that was looked at and true.
     case allowed(accessKey: String?)
     /// No.
@@ -7,9 +7,9 @@ public enum AccessVerdict: Hashable, Sendable {
 }
 
 /// Why a request is not served.
-public struct AccessRefusal: Hashable, Sendable {
+package struct AccessRefusal: Hashable, Sendable {
     /// One word for the reason.
-    public enum Reason: String, CaseIterable, Hashable, Sendable {
+    package enum Reason: String, CaseIterable, Hashable, Sendable {
         /// From a network that the class is not open to.
         case network
         /// It needs an account and has no access key.
@@ -23,11 +23,11 @@ public struct AccessRefusal: Hashable, Sendable {
     }
 
     /// What was asked for.
-    public var requestClass: RequestClass
+    package var requestClass: RequestClass
     /// The reason.
-    public var reason: Reason
+    package var reason: Reason
     /// The account that signed, where the signature was right.
-    public var accessKey: String?
+    package var accessKey: String?
     /// The same for whoever asked: what is allowed, and which key of cluster.yaml says so.
-    public var remark: String
+    package var remark: String
 }

@@ -1,18 +1,18 @@
 import Basics
 
 /// Somebody who can sign requests.
-public struct Account: Hashable, Sendable {
+package struct Account: Hashable, Sendable {
     /// Its name; goes over the network with each request.
-    public var accessKey: String
+    package var accessKey: String
     /// What it signs with; never leaves.
-    public var secretKey: SecretKey
+    package var secretKey: SecretKey
     /// What it may send.
-    public var classes: RequestClasses
+    package var classes: RequestClasses
     /// From where, besides the networks of the class. Default: from everywhere.
-    public var networks = Networks.everywhere
+    package var networks = Networks.everywhere
 
     /// An account that may be used from everywhere.
-    public init(accessKey: String, secretKey: SecretKey, classes: RequestClasses) {
+    package init(accessKey: String, secretKey: SecretKey, classes: RequestClasses) {
         self.accessKey = accessKey
         self.secretKey = secretKey
         self.classes = classes
@@ -36,30 +36,30 @@ public struct SecretKey: Hashable, Sendable, CustomStringConvertible, CustomRefl
 }
 
 /// All accounts of a node, by access key.
-public struct Accounts: Hashable, Sendable {
+package struct Accounts: Hashable, Sendable {
     /// How many there may be, and how long a key.
-    public enum Limits {
+    package enum Limits {
         /// Every broker and client program of a large company; what a file of 1 MiB holds.
-        public static let accounts = 5_000
+        package static let accounts = 5_000
         /// Bytes of an access key or a secret; those of clouds have 16 to 64.
-        public static let keyBytes = 255
+        package static let keyBytes = 255
     }
 
     private var byKey: [String: Account] = [:]
 
     /// None.
-    public init() {}
+    package init() {}
 
     /// Of equal access keys the last counts.
-    public init(_ accounts: some Sequence<Account>) {
+    package init(_ accounts: some Sequence<Account>) {
         for account in accounts { byKey[account.accessKey] = account }
     }
 
     /// How many there are.
-    public var count: Int { byKey.count }
+    package var count: Int { byKey.count }
 
     /// Whether any account has the class.
-    public func has(_ requestClass: RequestClass) -> Bool {
+    package func has(_ requestClass: RequestClass) -> Bool {
         byKey.values.contains { $0.classes.contains(RequestClasses(requestClass)) }
     }
 

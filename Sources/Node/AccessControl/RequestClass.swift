@@ -1,7 +1,7 @@
 import Remoting
 
 /// What a request means to whoever answers for the cluster. Each request code of the NameServer is in exactly one class.
-public enum RequestClass: String, CaseIterable, Hashable, Sendable {
+package enum RequestClass: String, CaseIterable, Hashable, Sendable {
     /// Reads, and changes nothing: routes, lists, key-values, settings, status. Producers, consumers and tools.
     case lookup
     /// Tells what a broker has, and that it lives.
@@ -10,7 +10,7 @@ public enum RequestClass: String, CaseIterable, Hashable, Sendable {
     case administer
 
     /// The class of a request; a code that nobody serves is a lookup, for its answer is always the same.
-    public init(of code: Int32) {
+    package init(of code: Int32) {
         self = RequestClass.served.first { $0.code == code }?.class ?? .lookup
     }
 
@@ -18,7 +18,7 @@ public enum RequestClass: String, CaseIterable, Hashable, Sendable {
     ///
     /// Two that may surprise: 217 is what a broker with `enableSingleTopicRegister` sends for a topic that is created on it
     /// (protocol.md 6), so it is a registration; 319 reads, as `mqadmin getNamesrvConfig` and dashboards do.
-    public static let served: [(code: Int32, `class`: RequestClass)] = [
+    package static let served: [(code: Int32, `class`: RequestClass)] = [
         (RequestCode.putKVConfig, .administer),  // 2.2
         (RequestCode.getKVConfig, .lookup),  // 2.2
         (RequestCode.deleteKVConfig, .administer),  // 2.2
@@ -54,15 +54,15 @@ public enum RequestClass: String, CaseIterable, Hashable, Sendable {
 }
 
 /// Several classes.
-public struct RequestClasses: OptionSet, Hashable, Sendable {
+package struct RequestClasses: OptionSet, Hashable, Sendable {
     /// One bit each, in the order of `RequestClass.allCases`.
-    public var rawValue: UInt8
+    package var rawValue: UInt8
 
     /// Takes bits.
-    @inlinable public init(rawValue: UInt8) { self.rawValue = rawValue }
+    @inlinable package init(rawValue: UInt8) { self.rawValue = rawValue }
 
     /// One class.
-    public init(_ requestClass: RequestClass) {
+    package init(_ requestClass: RequestClass) {
         switch requestClass {
         case .lookup: rawValue = 1
         case .register: rawValue = 2
@@ -71,19 +71,19 @@ public struct RequestClasses: OptionSet, Hashable, Sendable {
     }
 
     /// All three.
-    public static let all: RequestClasses = [
+    package static let all: RequestClasses = [
         RequestClasses(.lookup), RequestClasses(.register), RequestClasses(.administer),
     ]
 }
 
 /// The class of each code as a bit, found with one load: every request pays for it.
-public struct RequestClassTable: ~Copyable {
+package struct RequestClassTable: ~Copyable {
     /// Codes up to this one are in the table; the few of ours above it are lookups, as is everything unknown.
     @usableFromInline static let size = 1_024
     @usableFromInline let bits: UnsafeMutablePointer<UInt8>
 
     /// A table of 1 KiB.
-    public init() {
+    package init() {
         bits = .allocate(capacity: Self.size)
         bits.initialize(repeating: RequestClasses(.lookup).rawValue, count: Self.size)
         for (code, requestClass) in RequestClass.served {
@@ -96,7 +96,7 @@ public struct RequestClassTable: ~Copyable {
 
     /// The set with nothing but the code's class.
     @inlinable @inline(__always)
-    public subscript(code: Int32) -> RequestClasses {
+    package subscript(code: Int32) -> RequestClasses {
         RequestClasses(rawValue: UInt32(bitPattern: code) < Self.size ? bits[Int(code)] : 1)
     }
 }

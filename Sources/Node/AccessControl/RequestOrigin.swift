@@ -1,9 +1,9 @@
 import Basics
 
 /// Where a request came from.
-public struct RequestOrigin: Hashable, Sendable, CustomStringConvertible {
+package struct RequestOrigin: Hashable, Sendable, CustomStringConvertible {
     /// What a PROXY header in front of the connection says (protocol.md 5.7). Anybody can send one.
-    public enum Forwarding: Hashable, Sendable {
+    package enum Forwarding: Hashable, Sendable {
         /// There was none.
         case direct
         /// The source it names; nil when it names none.
@@ -11,19 +11,19 @@ public struct RequestOrigin: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// The other end of the connection.
-    public var peer: Address
+    package var peer: Address
     /// Whether the peer speaks for somebody else.
-    public var forwarding: Forwarding
+    package var forwarding: Forwarding
 
     /// Whether the peer's address is the one that it dialled, as it is for programs on the node's own host.
-    public var isOwnHost = false
+    package var isOwnHost = false
     /// The classes that the port it came through takes at all.
-    public var portClasses = RequestClasses.all
+    package var portClasses = RequestClasses.all
     /// Whether that port takes only the requests of RocketMQ's producers and consumers.
     package var isClientsOnly = false
 
     /// Puts the two together.
-    public init(peer: Address, forwarding: Forwarding = .direct) {
+    package init(peer: Address, forwarding: Forwarding = .direct) {
         self.peer = peer
         self.forwarding = forwarding
     }
@@ -35,7 +35,7 @@ public struct RequestOrigin: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// `10.1.2.3`, `10.1.2.3 through 10.0.0.1`.
-    public var description: String {
+    package var description: String {
         switch forwarding {
         case .direct: peer.host
         case .proxied(let source): "\(source?.host ?? "an unknown address") through \(peer.host)"
@@ -44,22 +44,22 @@ public struct RequestOrigin: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// A list of networks, and whether a request from somewhere is from one of them.
-public struct Networks: Hashable, Sendable, CustomStringConvertible {
+package struct Networks: Hashable, Sendable, CustomStringConvertible {
     /// None of them means from nowhere.
-    public let blocks: [AddressBlock]
+    package let blocks: [AddressBlock]
     /// Whether nothing is kept out.
-    public let isEverywhere: Bool
+    package let isEverywhere: Bool
 
     /// Takes blocks.
-    public init(_ blocks: [AddressBlock]) {
+    package init(_ blocks: [AddressBlock]) {
         self.blocks = blocks
         isEverywhere = AddressBlock.everywhere.allSatisfy { blocks.contains($0) }
     }
 
     /// From anywhere, also from what has no address in digits.
-    public static let everywhere = Networks(AddressBlock.everywhere)
+    package static let everywhere = Networks(AddressBlock.everywhere)
     /// From this machine.
-    public static let loopback = Networks(AddressBlock.loopback)
+    package static let loopback = Networks(AddressBlock.loopback)
     /// Loopback, and the private (RFC 1918, 4193), shared (RFC 6598) and link-local ranges.
     package static let `private` = Networks(
         AddressBlock.loopback
@@ -69,13 +69,15 @@ public struct Networks: Hashable, Sendable, CustomStringConvertible {
             ].compactMap { AddressBlock($0) })
 
     /// Whether nothing but this machine is let in.
-    public var isLoopback: Bool { blocks.allSatisfy { block in AddressBlock.loopback.contains { $0.contains(block) } } }
+    package var isLoopback: Bool {
+        blocks.allSatisfy { block in AddressBlock.loopback.contains { $0.contains(block) } }
+    }
 
     /// Whether the peer, and behind a proxy its source too, is in one of the networks.
     ///
     /// Both count, so that neither can somebody pass for local with a PROXY header of his own, nor does a proxy on this machine
     /// make everybody local. A proxied source that is not known is in no network but everywhere.
-    public func contain(_ origin: RequestOrigin) -> Bool {
+    package func contain(_ origin: RequestOrigin) -> Bool {
         if isEverywhere { return true }
         guard contains(origin.peer) || origin.isOwnHost && contains(Address(host: "127.0.0.1", port: 0)) else {
             return false
@@ -92,7 +94,7 @@ public struct Networks: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// `127.0.0.0/8, ::1/128`, the first four of them; `nowhere` for none.
-    public var description: String {
+    package var description: String {
         let shown = blocks.prefix(4).map(\.description).joined(separator: ", ")
         let rest = blocks.count - 4
         return blocks.isEmpty ? "nowhere" : shown + (rest > 0 ? " and \(rest) more" : "")

@@ -2,16 +2,16 @@ import AccessControl
 import Basics
 
 /// Who may send what to the nodes, and where it is written down.
-public struct AccessConfiguration: Hashable, Sendable {
+package struct AccessConfiguration: Hashable, Sendable {
     /// Default: as in `AccessRules`.
-    public var rules = AccessRules()
+    package var rules = AccessRules()
     /// The file of accounts (`AccountsFile`); this module does not open it. Nil, the default, for no accounts.
-    public var accountsFile: String?
+    package var accountsFile: String?
     /// The file of administrative requests; nil, the default, for the nodes' logs.
-    public var auditLog: String?
+    package var auditLog: String?
 
     /// The defaults above.
-    public init() {}
+    package init() {}
 
     enum Key: String, SectionKey {
         case lookup, register, administer, accountsFile, auditLog

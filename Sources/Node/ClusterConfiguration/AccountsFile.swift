@@ -13,9 +13,9 @@ import AccessControl
 import Basics
 
 /// Reads files of accounts.
-public enum AccountsFile {
+package enum AccountsFile {
     /// Validates the text of a file; throws every fault found, each with its line, and never a secret.
-    public static func parse(bytes: [UInt8], fileName: String) throws(ConfigurationErrors) -> Accounts {
+    package static func parse(bytes: [UInt8], fileName: String) throws(ConfigurationErrors) -> Accounts {
         let document = try ConfigurationFile.document(in: bytes, name: fileName)
         let log = FaultLog(file: fileName)
         let root = MappingReader<RootKey>(document, line: document?.line ?? 1, log: log)
@@ -36,7 +36,7 @@ public enum AccountsFile {
     }
 
     /// Reads and validates a file of at most 1 MiB.
-    public static func load(path: String) throws(ConfigurationErrors) -> Accounts {
+    package static func load(path: String) throws(ConfigurationErrors) -> Accounts {
         try parse(bytes: try ConfigurationFile.read(path), fileName: path)
     }
 

@@ -1,9 +1,9 @@
 // What is different between two readings of a file, and what a node that runs can do about it.
 
 /// One key whose value is another one now.
-public struct ConfigurationChange: Hashable, Sendable {
+package struct ConfigurationChange: Hashable, Sendable {
     /// What a changed value takes to count.
-    public enum Effect: Hashable, Sendable, CaseIterable {
+    package enum Effect: Hashable, Sendable, CaseIterable {
         /// Nothing: a running node takes it over.
         case atOnce
         /// The node must be started again.
@@ -13,16 +13,16 @@ public struct ConfigurationChange: Hashable, Sendable {
     }
 
     /// `section.key`.
-    public var key: String
+    package var key: String
     /// As text, for people.
-    public var old: String
+    package var old: String
     /// As text, for people.
-    public var new: String
+    package var new: String
     /// What it takes.
-    public var effect: Effect
+    package var effect: Effect
 
     /// Every key whose value differs for one node, in the order of documentation. Both have the node.
-    public static func between(
+    package static func between(
         _ old: ClusterConfiguration, _ new: ClusterConfiguration, node name: String
     ) -> [ConfigurationChange] {
         guard let oldNode = old.node(named: name), let newNode = new.node(named: name) else {

@@ -1,23 +1,23 @@
 /// Everything that is wrong with a configuration file, in the file's order; never empty.
-public struct ConfigurationErrors: Error, Hashable, Sendable, CustomStringConvertible {
+package struct ConfigurationErrors: Error, Hashable, Sendable, CustomStringConvertible {
     /// One fault each; after the first hundred only their number is kept.
-    public var errors: [ConfigurationError]
+    package var errors: [ConfigurationError]
 
     /// One fault a line, each as `file:line: what is wrong`.
-    public var description: String { errors.map(\.description).joined(separator: "\n") }
+    package var description: String { errors.map(\.description).joined(separator: "\n") }
 }
 
 /// One fault of a configuration file.
-public struct ConfigurationError: Hashable, Sendable, CustomStringConvertible {
+package struct ConfigurationError: Hashable, Sendable, CustomStringConvertible {
     /// The file, as the caller named it.
-    public var file: String
+    package var file: String
     /// Counted from 1; nil when the fault has no place, for example a missing file.
-    public var line: Int?
+    package var line: Int?
     /// What is wrong, and what to write instead when that can be guessed.
-    public var message: String
+    package var message: String
 
     /// `file:line: message`.
-    public var description: String { "\(file)\(line.map { ":\($0)" } ?? ""): \(withPunctuationHint(message))" }
+    package var description: String { "\(file)\(line.map { ":\($0)" } ?? ""): \(withPunctuationHint(message))" }
 }
 
 /// Gathers faults while reading goes on, so that one run shows them all.

@@ -1,21 +1,21 @@
 import Basics
 
 /// What the nodes' HTTP ports may be asked, for those that have one (`NodeConfiguration.http`).
-public struct HTTPConfiguration: Hashable, Sendable {
+package struct HTTPConfiguration: Hashable, Sendable {
     /// Connections of one node at the same time. 4 to 10,000, default 256.
-    public var connections = 256
+    package var connections = 256
     /// Event streams among them. 1 to 1,000, default 64; not more than `connections`.
-    public var eventStreams = 64
+    package var eventStreams = 64
     /// Requests a second that one host may go on asking. 1 to 100,000, default 50; at once it may ask four times as many.
-    public var requestsPerSecond = 50
+    package var requestsPerSecond = 50
     /// Whether `/metrics` has the age of each broker. Default false.
-    public var brokerMetrics = false
+    package var brokerMetrics = false
 
     /// Names besides those in `nodes` under which the ports may be asked; `*` is every name. At most 64, default none.
-    public var hosts: [String] = []
+    package var hosts: [String] = []
 
     /// The defaults above.
-    public init() {}
+    package init() {}
 
     enum Key: String, SectionKey {
         case connections, eventStreams, requestsPerSecond, brokerMetrics, hosts

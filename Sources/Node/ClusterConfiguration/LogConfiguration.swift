@@ -1,14 +1,14 @@
 import Basics
 
 /// What the processes log, and how.
-public struct LogConfiguration: Hashable, Sendable {
+package struct LogConfiguration: Hashable, Sendable {
     /// Default `info`: one line for every state change.
-    public var level = LogLevel.info
+    package var level = LogLevel.info
     /// Default `text`.
-    public var format = LogFormat.text
+    package var format = LogFormat.text
 
     /// The defaults above.
-    public init() {}
+    package init() {}
 
     enum Key: String, SectionKey {
         case level, format

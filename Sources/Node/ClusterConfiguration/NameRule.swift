@@ -55,7 +55,7 @@ extension Address {
     }
 
     /// Whether it stands for every address of a machine.
-    public var isEveryAddress: Bool { host == "0.0.0.0" || host == "::" || host == "*" }
+    package var isEveryAddress: Bool { host == "0.0.0.0" || host == "::" || host == "*" }
 
     /// The host for comparisons. A final dot only keeps the resolver from trying its search domains.
     package var hostWithoutFinalDot: String { host.hasSuffix(".") ? String(host.dropLast()) : host }

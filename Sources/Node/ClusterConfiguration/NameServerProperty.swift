@@ -1,9 +1,9 @@
 /// One of RocketMQ's own NameServer properties under RocketMQ's own name (protocol.md 5.1 and 5.2).
-public struct NameServerProperty: Hashable, Sendable {
+package struct NameServerProperty: Hashable, Sendable {
     /// As in namesrv.properties.
-    public var name: String
+    package var name: String
     /// Its canonical text: `true`, `false` or decimal digits.
-    public var value: String
+    package var value: String
 
     /// The properties that are understood.
     package enum Key: String, SectionKey {
@@ -19,7 +19,7 @@ public struct NameServerProperty: Hashable, Sendable {
 
 extension NameServerProperty {
     /// Under which key the file has a setting of RocketMQ's; nil for one that it has not.
-    public static func key(of setting: String) -> String? {
+    package static func key(of setting: String) -> String? {
         switch setting {
         case "listenPort", "bindAddress": "nodes.listen"
         case "kvConfigPath": "nodes.dataDirectory"

@@ -1,9 +1,9 @@
 import SecureTransport
 
 /// TLS on the port of brokers and clients.
-public struct TLSConfiguration: Hashable, Sendable {
+package struct TLSConfiguration: Hashable, Sendable {
     /// What is served; RocketMQ's `tls.server.mode`.
-    public enum Mode: String, CaseIterable, Hashable, Sendable {
+    package enum Mode: String, CaseIterable, Hashable, Sendable {
         /// TLS connections are closed.
         case disabled
         /// Plain and TLS connections.
@@ -13,37 +13,37 @@ public struct TLSConfiguration: Hashable, Sendable {
     }
 
     /// Whether clients show a certificate; RocketMQ's `tls.server.need.client.auth`.
-    public enum ClientCertificates: String, CaseIterable, Hashable, Sendable {
+    package enum ClientCertificates: String, CaseIterable, Hashable, Sendable {
         case none, optional, require
     }
 
     /// Paths of PEM files that belong together.
-    public struct Files: Hashable, Sendable {
+    package struct Files: Hashable, Sendable {
         /// The certificate and those that lead to its authority.
-        public var certificate: String
+        package var certificate: String
         /// Its key.
-        public var privateKey: String
+        package var privateKey: String
         /// A file whose first line is the key's password; nil = the key has none.
-        public var passwordFile: String?
+        package var passwordFile: String?
     }
 
     /// Default `permissive`, as RocketMQ's; `enforcing` if client certificates are required.
-    public var mode = Mode.permissive
+    package var mode = Mode.permissive
     /// Nil: see `testMode`.
-    public var files: Files?
+    package var files: Files?
     /// Whether a certificate is made up when none is named, as RocketMQ does. Default true.
-    public var testMode = true
+    package var testMode = true
     /// Default `none`. A file with `require` is valid only with the mode `enforcing` and an authority.
-    public var clientCertificates = ClientCertificates.none
+    package var clientCertificates = ClientCertificates.none
     /// A PEM file with the authorities of the clients' certificates; nil takes any certificate.
-    public var authority: String?
+    package var authority: String?
     /// The allowed versions, such as `TLSv1.3`; nil for 1.2 and 1.3.
     package var protocols: [String]?
     /// The allowed cipher suites, by their standard names; nil for OpenSSL's choice.
     package var ciphers: [String]?
 
     /// The defaults above.
-    public init() {}
+    package init() {}
 
     enum Key: String, SectionKey {
         case mode, certificate, privateKey, passwordFile, testMode, clientCertificates, authority, protocols, ciphers

@@ -2,7 +2,7 @@ import AccessControl
 import Basics
 
 /// One entry of `views`: a further port of every node, with other broker addresses in its answers.
-public struct ViewConfiguration: Hashable, Sendable {
+package struct ViewConfiguration: Hashable, Sendable {
     /// Its `port` is 0 if `portOffset` is given.
     private var view: AddressView
     private var portOffset = 0
@@ -11,7 +11,7 @@ public struct ViewConfiguration: Hashable, Sendable {
     package var clientsOnly: Bool { view.clientsOnly }
 
     /// The view as one node serves it.
-    public func view(at node: NodeConfiguration) -> AddressView {
+    package func view(at node: NodeConfiguration) -> AddressView {
         var view = view
         if view.port == 0 { view.port = UInt16(clamping: Int(node.listen.port) + portOffset) }
         return view

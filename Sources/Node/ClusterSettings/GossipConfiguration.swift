@@ -1,9 +1,9 @@
 import Basics
 
 /// Whether and how the nodes compare what they heard (gossip.md 2).
-public struct GossipConfiguration: Hashable, Sendable {
+package struct GossipConfiguration: Hashable, Sendable {
     /// What a node may do with its peers' reports. Each mode adds to the one before it (gossip.md 2.8).
-    public enum Mode: String, CaseIterable, Hashable, Sendable {
+    package enum Mode: String, CaseIterable, Hashable, Sendable {
         /// The node does not gossip, and opens no gossip port.
         case off
         /// The node compares its table with its peers', and reports divergences. Its routes are those of `off`.
@@ -16,13 +16,13 @@ public struct GossipConfiguration: Hashable, Sendable {
     }
 
     /// What mode `replicate` may carry over besides registrations (gossip.md 2.9).
-    public enum Operation: String, CaseIterable, Hashable, Sendable {
+    package enum Operation: String, CaseIterable, Hashable, Sendable {
         /// Writes to the KV store.
         case kv
     }
 
     /// How peers know each other, and who else can read what they say (gossip.md 2.11).
-    public enum Security: Hashable, Sendable {
+    package enum Security: Hashable, Sendable {
         /// Not at all, and everybody: between loopback addresses, or where `insecure` says so.
         case plaintext
         /// TLS 1.3 with the key of one of these 1 to 8 files; the first is offered, all are accepted.
@@ -34,13 +34,13 @@ public struct GossipConfiguration: Hashable, Sendable {
     }
 
     /// The files of TLS with certificates, in PEM. This module does not open them.
-    public struct Certificates: Hashable, Sendable {
+    package struct Certificates: Hashable, Sendable {
         /// The node's own certificate, and what stands between it and the authority.
-        public var certificate: String
+        package var certificate: String
         /// The key of that certificate.
-        public var privateKey: String
+        package var privateKey: String
         /// The certificates that peers' certificates must descend from.
-        public var authority: String
+        package var authority: String
 
         /// The three paths.
         package init(certificate: String, privateKey: String, authority: String) {
@@ -49,46 +49,46 @@ public struct GossipConfiguration: Hashable, Sendable {
     }
 
     /// The mode of nodes that have none of their own. Default `off`.
-    public var mode = Mode.off
+    package var mode = Mode.off
     /// A node without a gossip address of its own gossips at its port plus this. 1 to 30,000, default 1.
-    public var portOffset = 1
+    package var portOffset = 1
     /// How often two nodes compare. 100 ms to 1 min, default 1 s.
-    public var period: Duration = .seconds(1)
+    package var period: Duration = .seconds(1)
     /// Nodes of another label are refused; a name of 1 to 64 bytes. Default: the cluster's name.
-    public var label = "hearsay"
+    package var label = "hearsay"
     /// Default `plaintext`, which is valid only where no node that gossips does so beyond loopback, or with `insecure`.
-    public var security = Security.plaintext
+    package var security = Security.plaintext
     /// Whether plaintext is wanted even beyond loopback. Default false; true only with `plaintext`.
-    public var insecure = false
+    package var insecure = false
     /// Where peers may dial from, at most 64 blocks. Default none: from anywhere, whoever authenticates.
-    public var allow: [AddressBlock] = []
+    package var allow: [AddressBlock] = []
     /// Whether `allow` stands in the file with nothing behind it. Default false.
-    public var allowsNobody = false
+    package var allowsNobody = false
     /// A DNS name (or address) and port; every address of the name is a peer too. Default none.
-    public var discovery: Address?
+    package var discovery: Address?
     /// What is replicated besides registrations. Default nothing; if any node gossips, one is in mode `replicate`.
-    public var replicate: Set<Operation> = []
+    package var replicate: Set<Operation> = []
     /// Peers that must have heard a broker for it to stay beyond its time. 1 to 16, default 1.
     ///
     /// Above 1 it is not more than the other nodes that gossip, unless `discovery` may find more.
-    public var witnesses = 1
+    package var witnesses = 1
     /// How long a broker has to answer after a close or a refusal. 0 (as RocketMQ) to 30 s, default 1 s.
-    public var closeGrace: Duration = .seconds(1)
+    package var closeGrace: Duration = .seconds(1)
     /// How long no node may have an answer from a broker before it is excluded from routes. 5 s to 1 h. By default 34 s, and less
     /// where `timings.heartbeat` is below 30 s.
-    public var unreachableAfter: Duration?
+    package var unreachableAfter: Duration?
     /// Percent of the brokers' hosts that may be silent before exclusion stops. 0 to 100 (never stops), default 50.
-    public var outageShare = 50
+    package var outageShare = 50
     /// Whether a node that warms up or is isolated answers for unknown topics with an error that makes clients keep the routes
     /// they have. Default false.
-    public var gateUnknownTopics = false
+    package var gateUnknownTopics = false
     /// Whether a restarted node does so until its brokers are back, in every mode. True unless the file says
     /// `gateUnknownTopics: false`.
-    public var gatesAfterRestart = true
+    package var gatesAfterRestart = true
 
     /// Among `preSharedKeys`, this stands for the keys in the environment variable of that name.
     package static let keyVariable = "$HEARSAY_GOSSIP_KEY"
 
     /// The defaults above.
-    public init() {}
+    package init() {}
 }

@@ -12,7 +12,7 @@
 /// | any | `expired` | no node has had a heartbeat for its timeout; if its cluster's heartbeats stopped together, the last timeout counts |
 ///
 /// `dead` and `expired` are final. The broker leaves the tables, and its next registration makes it a new one.
-public enum BrokerState: String, Hashable, Sendable, CaseIterable {
+package enum BrokerState: String, Hashable, Sendable, CaseIterable {
     /// In the routes.
     case alive
     /// In the routes. Its host counts as silent if all brokers on it are.
@@ -28,7 +28,7 @@ public enum BrokerState: String, Hashable, Sendable, CaseIterable {
 }
 
 /// Whether a broker is probed at its listen port, and if not, why.
-public enum ProbeStatus: String, Hashable, Sendable, CaseIterable {
+package enum ProbeStatus: String, Hashable, Sendable, CaseIterable {
     /// It is probed regularly.
     case probed
     /// Its port has not answered since its last registration began, or stopped answering while the broker went on registering.

@@ -1,44 +1,44 @@
 import Basics
 
 /// The detector's name for a broker.
-public struct BrokerID: Hashable, Sendable {
+package struct BrokerID: Hashable, Sendable {
     /// Even for first-hand brokers, odd for learned ones.
-    public let number: UInt32
+    package let number: UInt32
 
     @inlinable init(number: UInt32) { self.number = number }
 
     /// A broker that registers at this node, by its entry in the tables.
-    @inlinable public static func firstHand(_ entry: ReplicaToken) -> BrokerID { BrokerID(number: entry.number * 2) }
+    @inlinable package static func firstHand(_ entry: ReplicaToken) -> BrokerID { BrokerID(number: entry.number * 2) }
     /// A broker that is known only from a peer, by its entry among those.
-    @inlinable public static func learned(_ entry: ReplicaToken) -> BrokerID { BrokerID(number: entry.number * 2 + 1) }
+    @inlinable package static func learned(_ entry: ReplicaToken) -> BrokerID { BrokerID(number: entry.number * 2 + 1) }
 
     /// Whether it is known only from a peer.
-    @inlinable public var isLearned: Bool { number & 1 == 1 }
+    @inlinable package var isLearned: Bool { number & 1 == 1 }
     /// Its entry in the table of its kind.
-    @inlinable public var entry: ReplicaToken { ReplicaToken(number: number / 2) }
+    @inlinable package var entry: ReplicaToken { ReplicaToken(number: number / 2) }
 }
 
 /// Where a broker is probed.
-public struct ProbeTarget: Hashable, Sendable {
+package struct ProbeTarget: Hashable, Sendable {
     /// Its listen port.
-    public var address: Address
+    package var address: Address
     /// Whether TLS is spoken there.
-    public var isSecure: Bool
+    package var isSecure: Bool
 
     /// Puts the parts together.
-    public init(_ address: Address, isSecure: Bool = false) { (self.address, self.isSecure) = (address, isSecure) }
+    package init(_ address: Address, isSecure: Bool = false) { (self.address, self.isSecure) = (address, isSecure) }
 }
 
 /// One probe connection. The shell reports nothing more about a connection that it was told to close.
-public struct ProbeID: Hashable, Sendable {
+package struct ProbeID: Hashable, Sendable {
     /// Whose port it leads to.
-    public let broker: BrokerID
+    package let broker: BrokerID
     /// Counts the broker's probe connections.
-    public let serial: UInt32
+    package let serial: UInt32
 }
 
 /// Something that happened.
-public enum DetectorEvent: Sendable {
+package enum DetectorEvent: Sendable {
     /// A broker has entered the tables. A first-hand one goes on with `BrokerEvent.registered`.
     case added(BrokerID, host: String)
     /// It has left the tables for another reason than the detector's verdict.
@@ -56,7 +56,7 @@ public enum DetectorEvent: Sendable {
 }
 
 /// Something that happened to one broker.
-public enum BrokerEvent: Sendable {
+package enum BrokerEvent: Sendable {
     /// It registered with this heartbeat timeout. This is also a heartbeat.
     case registered(timeout: Duration, overdueAfter: Int64)
     /// It registers over a new connection, and is to be probed at this target; nil for nowhere.
@@ -96,7 +96,7 @@ public enum BrokerEvent: Sendable {
 }
 
 /// How a probe connection ended.
-public enum ProbeEnd: Hashable, Sendable {
+package enum ProbeEnd: Hashable, Sendable {
     /// Nothing listens at the port.
     case refused
     /// The other side accepted the connection and then closed or reset it.
@@ -106,7 +106,7 @@ public enum ProbeEnd: Hashable, Sendable {
 }
 
 /// Something to do.
-public enum DetectorEffect: Hashable, Sendable {
+package enum DetectorEffect: Hashable, Sendable {
     /// Work for the probe connections.
     case probe(ProbeCommand)
     /// Ask the peers when the broker last answered them, and pass the doubt on if there is one.
@@ -128,7 +128,7 @@ public enum DetectorEffect: Hashable, Sendable {
 }
 
 /// What to do with a probe connection.
-public enum ProbeCommand: Hashable, Sendable {
+package enum ProbeCommand: Hashable, Sendable {
     /// Open it and send the first probe.
     case dial(ProbeID, ProbeTarget)
     /// Send another probe.

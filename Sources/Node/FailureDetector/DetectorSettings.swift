@@ -1,7 +1,7 @@
 import Basics
 
 /// What a node may do with its evidence.
-public enum DetectorPolicy: Hashable, Sendable, CaseIterable {
+package enum DetectorPolicy: Hashable, Sendable, CaseIterable {
     /// Apache's rule, for comparisons: a close removes the broker at once, and nothing is probed.
     case apache
     /// RocketMQ's rules, except that a broker is probed after a close, and stays if it answers.
@@ -12,20 +12,20 @@ public enum DetectorPolicy: Hashable, Sendable, CaseIterable {
     case protect
 
     /// Whether brokers are probed regularly, and peers are asked about silent ones.
-    public var isWatching: Bool { self == .observe || self == .protect }
+    package var isWatching: Bool { self == .observe || self == .protect }
 }
 
 /// Every timeout of the detector, except the heartbeat timeout, which each broker has for itself.
-public struct DetectorTimeouts: Hashable, Sendable {
+package struct DetectorTimeouts: Hashable, Sendable {
     /// How long no node may have a heartbeat or an answer before a broker is unreachable. At least 5 s, default 34 s: a
     /// silence of 30 s and one probe interval on each side of it.
-    public var unreachable: Duration = .seconds(34)
+    package var unreachable: Duration = .seconds(34)
     /// How long a broker has to answer after a close or a refusal. Default 1 s. With 0, a broker is dead as soon as its
     /// registration connection closes.
-    public var closeGrace: Duration = .seconds(1)
+    package var closeGrace: Duration = .seconds(1)
     /// Silence after which a broker is drained until its next sign. At least 5 s, more than two probe intervals. Default nil:
     /// never. It needs a policy that probes regularly.
-    public var drain: Duration?
+    package var drain: Duration?
     /// Whether a broker that Apache's rule would not list is drained while this node has no evidence of its own.
     /// Default false. Only gossip mode protect sets it, because mode replicate keeps the routes of all nodes equal.
     package var drainsUnlisted = false
@@ -34,10 +34,10 @@ public struct DetectorTimeouts: Hashable, Sendable {
     private var second = Duration.seconds(1)
 
     /// The least value of `unreachable`.
-    public static let shortestUnreachable = Duration.seconds(5)
+    package static let shortestUnreachable = Duration.seconds(5)
 
     /// The defaults above.
-    public init() {}
+    package init() {}
 
     /// Divides every timeout by `factor`, for an experiment that runs that many times faster than real time.
     package mutating func speedUp(by factor: Int) {
@@ -48,11 +48,11 @@ public struct DetectorTimeouts: Hashable, Sendable {
     }
 
     /// Between two probes of one broker. 2 s, and less where `unreachable` would allow fewer than five probes.
-    public var probeInterval: Duration { min(second * 2, unreachable.divided(by: 5)) }
+    package var probeInterval: Duration { min(second * 2, unreachable.divided(by: 5)) }
     /// Silence after which a broker is suspect, and by which its port may lag behind its heartbeats. 10 s at most.
-    public var suspect: Duration { min(second * 10, unreachable.divided(by: 2), drain ?? unreachable) }
+    package var suspect: Duration { min(second * 10, unreachable.divided(by: 2), drain ?? unreachable) }
     /// How long a probe connection may take to open.
-    public var dial: Duration { second * 10 }
+    package var dial: Duration { second * 10 }
 
     /// Silence after which the peers are asked: early enough for their answer to come before `suspect`.
     var consultAfter: Duration { suspect.divided(by: 2) }

@@ -6,7 +6,7 @@ extension Gossip {
     // MARK: This node's tables
 
     /// The tables have changed by a request to this node, or by a removal.
-    public mutating func changed(
+    package mutating func changed(
         _ change: FirstHandChange, tables: borrowing some FirstHandTables & ~Copyable, now: Instant, wallTime: WallTime
     ) {
         switch change {
@@ -60,7 +60,7 @@ extension Gossip {
     }
 
     /// UNREGISTER_BROKER has named a replica that is learned or unknown here. The tables no longer serve it.
-    public mutating func saidGoodbye(_ identity: ReplicaIdentity, now: Instant) {
+    package mutating func saidGoodbye(_ identity: ReplicaIdentity, now: Instant) {
         let replica = settings.hash.replica(identity)
         witnesses.unregistered(replica, timeout: learned.remove(replica)?.timeout ?? settings.expiry, now: now)
     }
@@ -68,7 +68,7 @@ extension Gossip {
     // MARK: Learned brokers
 
     /// The tables rejected or removed a learned registration. It is fetched again after a delay, because its id may become free.
-    public mutating func refusedToLearn(_ identity: ReplicaIdentity, now: Instant) {
+    package mutating func refusedToLearn(_ identity: ReplicaIdentity, now: Instant) {
         guard let item = learned.remove(settings.hash.replica(identity))?.item else { return }
         for peer in peers { reconciler.postpone(item, at: peer, until: now + settings.refusalMemory) }
     }
@@ -89,7 +89,7 @@ extension Gossip {
     }
 
     /// A request has changed a learned replica, so that it has this registration hash. It is fetched again if a peer has another.
-    public mutating func learnedChanged(_ identity: ReplicaIdentity, registration: UInt64) {
+    package mutating func learnedChanged(_ identity: ReplicaIdentity, registration: UInt64) {
         let replica = settings.hash.replica(identity)
         learned.edited(replica, servedItem: settings.hash.item(replica: replica, registration: registration))
     }
@@ -119,24 +119,24 @@ extension Gossip {
     }
 
     /// Asks the peers when a replica last answered them. A doubt is passed on first.
-    public mutating func consult(about replica: ReplicaIdentity, doubt: Doubt?, now: Instant) {
+    package mutating func consult(about replica: ReplicaIdentity, doubt: Doubt?, now: Instant) {
         consultations.ask(about: settings.hash.replica(replica), doubt: doubt, now: now)
     }
 
     /// This node did not run for `span`, while its clock did. Until it has read its sockets, it reports what it receives as that
     /// much older.
-    public mutating func stoodStill(for span: Duration, now: Instant) { clocks.processPaused(for: span, now: now) }
+    package mutating func stoodStill(for span: Duration, now: Instant) { clocks.processPaused(for: span, now: now) }
 
     // MARK: Key-values
 
     /// Whether the key-values of a namespace are replicated.
-    public func replicates(_ namespace: String) -> Bool { writes.replicates(namespace) }
+    package func replicates(_ namespace: String) -> Bool { writes.replicates(namespace) }
 
     /// Takes the key-values at the start, and the stamps that were stored with them. Call it before any other input.
     ///
     /// - Returns: the keys whose last write has lost its stamp, as `namespace/key`, in order. No write from before this start
     ///   replaces such a value, because it is not known which is newer.
-    public mutating func restoreKeyValues(_ values: [String: [String: String]], stamps: KeptStamps, wallTime: WallTime)
+    package mutating func restoreKeyValues(_ values: [String: [String: String]], stamps: KeptStamps, wallTime: WallTime)
         -> [String]
     {
         writes.restoreKeyValues(values, stamps: stamps, wallTime: wallTime)
@@ -146,17 +146,17 @@ extension Gossip {
     package mutating func copyKeyValuesAtStart() { transfer.includeKeyValues() }
 
     /// All stamps, as they are to be stored; nil when key-values are not replicated. It visits every key.
-    public var keyValueStamps: KeyValueStamps? { writes.keyValueStamps }
+    package var keyValueStamps: KeyValueStamps? { writes.keyValueStamps }
 
     /// Whether a write that is read now can be given a stamp.
     ///
     /// Right after a long pause it cannot. It may be new, or it may have waited in a socket since before a peer's write. With the
     /// present time an old write would win, and with the start of the pause a new write would lose.
-    public func canOrderWrites(at now: Instant) -> Bool { clocks.canOrderWrites(at: now) }
+    package func canOrderWrites(at now: Instant) -> Bool { clocks.canOrderWrites(at: now) }
 
     /// Stamps for the writes that requests are about to make at this node, in order; 0 for one that is not replicated. Call
     /// `changed` for those that were applied before asking for more.
-    public mutating func stamps(for writes: some Sequence<(namespace: String, key: String)>, wallTime: WallTime)
+    package mutating func stamps(for writes: some Sequence<(namespace: String, key: String)>, wallTime: WallTime)
         -> [UInt64]
     {
         self.writes.stamps(for: writes, wallTime: wallTime)
@@ -165,10 +165,10 @@ extension Gossip {
     // MARK: The list of nodes
 
     /// Lists one more peer, which is dialled at once. Returns the number of its contact, which is the next one.
-    public mutating func list(peer name: String, now: Instant) -> Int { links.list(name, now: now) }
+    package mutating func list(peer name: String, now: Instant) -> Int { links.list(name, now: now) }
 
     /// Takes a peer off the list: it is disconnected, no longer dialled, and refused when it dials.
-    public mutating func unlist(peer name: String, contact: Int, now: Instant) {
+    package mutating func unlist(peer name: String, contact: Int, now: Instant) {
         links.unlist(name, contact: contact, now: now)
     }
 
@@ -179,10 +179,10 @@ extension Gossip {
     }
 
     /// Adds an address from DNS. Its number is the next one.
-    public mutating func addContact(now: Instant) { links.addContact(now: now) }
+    package mutating func addContact(now: Instant) { links.addContact(now: now) }
 
     /// Gives a contact's number to another address, unless it is connected or being dialled. Returns whether it did.
-    public mutating func replaceContact(_ contact: Int, now: Instant) -> Bool {
+    package mutating func replaceContact(_ contact: Int, now: Instant) -> Bool {
         links.replaceContact(contact, now: now)
     }
 
@@ -202,14 +202,14 @@ extension Gossip {
     // MARK: Connections
 
     /// Dials a contact without waiting for its backoff, unless it is connected or being dialled.
-    public mutating func redial(_ contact: Int, now: Instant) { links.redial(contact, now: now) }
+    package mutating func redial(_ contact: Int, now: Instant) { links.redial(contact, now: now) }
 
-    public mutating func dialFailed(contact: Int, problem: String, now: Instant) {
+    package mutating func dialFailed(contact: Int, problem: String, now: Instant) {
         links.dialFailed(contact, problem: problem, now: now)
     }
 
     /// - Parameter contact: nil for an accepted connection.
-    public mutating func linkOpened(_ link: LinkID, contact: Int?, now: Instant) {
+    package mutating func linkOpened(_ link: LinkID, contact: Int?, now: Instant) {
         links.opened(link, contact: contact, hosts: nil, now: now)
     }
 
@@ -219,29 +219,29 @@ extension Gossip {
     }
 
     /// A connection has closed, at either end.
-    public mutating func linkClosed(_ link: LinkID, problem: String, now: Instant) {
+    package mutating func linkClosed(_ link: LinkID, problem: String, now: Instant) {
         links.closed(link, problem: problem, now: now)
     }
 
     /// The bytes of a link cannot be split into frames, so it is closed.
-    public mutating func malformed(_ link: LinkID, _ error: GossipFormatError, now: Instant) {
+    package mutating func malformed(_ link: LinkID, _ error: GossipFormatError, now: Instant) {
         links.refuseFrame(on: link, error.description, now: now)
     }
 
     /// The shell has refused a connection before its first frame.
-    public mutating func refusedLink() { context.counters.refusedLinks += 1 }
+    package mutating func refusedLink() { context.counters.refusedLinks += 1 }
 
     /// The TLS handshake with a contact has failed. Call it in addition to `dialFailed` or `linkClosed`.
-    public mutating func refused(contact: Int, problem: String, now: Instant) {
+    package mutating func refused(contact: Int, problem: String, now: Instant) {
         links.refused(contact, problem: problem, now: now)
     }
 
     /// Whether running nodes refuse this one, and it has had no peer for so long that all evidence has expired. A shorter time is
     /// normal while keys are changed on one node after the other.
-    public func isShutOut(at now: Instant) -> Bool { links.isShutOut(at: now) }
+    package func isShutOut(at now: Instant) -> Bool { links.isShutOut(at: now) }
 
     /// Reports to the peers that this node stops, and closes all links.
-    public mutating func stop(now: Instant) {
+    package mutating func stop(now: Instant) {
         context.state = .draining
         links.closeAll(now: now)
     }
@@ -249,14 +249,14 @@ extension Gossip {
     // MARK: Keys
 
     /// Replaces `settings.keys`. Links that may have been authenticated with a removed key are renewed.
-    public mutating func setKeys(_ keys: [GossipKey], now: Instant) { links.setKeys(keys, now: now) }
+    package mutating func setKeys(_ keys: [GossipKey], now: Instant) { links.setKeys(keys, now: now) }
 
     /// Whether `switchKey` must be called.
-    public var mustSwitchKey: Bool { links.keySwitch != nil }
+    package var mustSwitchKey: Bool { links.keySwitch != nil }
 
     /// Hashes the tables and this core's state with the new key, and reconnects. Leases, learned brokers and what is known about
     /// the peers' clocks stay.
-    public mutating func switchKey(tables: inout some RehashableTables & ~Copyable, now: Instant) {
+    package mutating func switchKey(tables: inout some RehashableTables & ~Copyable, now: Instant) {
         guard let next = links.keySwitch else { return }
         let (old, new) = (settings.hash, next.key.hash)
         var identities = learned.all.map(\.value.identity)

@@ -16,7 +16,7 @@ import Serving
 ///
 /// It is not thread-safe, never blocks, and reads no clock. Its only randomness comes from the seed. Each input brings the time,
 /// which must not go back, and leaves its effects in the outbox.
-public struct Gossip: ~Copyable {
+package struct Gossip: ~Copyable {
     /// The exchanges on one link.
     final class Session: PeerState {
         /// This node's pending SYN.
@@ -32,12 +32,12 @@ public struct Gossip: ~Copyable {
     private static let prunePeriods = 10
 
     /// As given at the start, except for the peers and the keys, which can change.
-    public var settings: GossipSettings { context.settings }
+    package var settings: GossipSettings { context.settings }
     /// Whether the peers may use this node's reports.
-    public var state: NodeState { context.state }
+    package var state: NodeState { context.state }
     /// Identifies this run of the process.
-    public let incarnation: UInt64
-    public var counters: GossipCounters { context.counters }
+    package let incarnation: UInt64
+    package var counters: GossipCounters { context.counters }
 
     let context: GossipContext
     let links: PeerLinks
@@ -68,7 +68,7 @@ public struct Gossip: ~Copyable {
     /// - Parameters:
     ///   - incarnation: drawn at random for each run of the process.
     ///   - seed: of the nonces and of all jitter.
-    public init(_ settings: GossipSettings, incarnation: UInt64, seed: UInt64, now: Instant) {
+    package init(_ settings: GossipSettings, incarnation: UInt64, seed: UInt64, now: Instant) {
         (self.incarnation, nextPeriod) = (incarnation, now)
         context = GossipContext(settings, seed: seed, now: now)
         clocks = Clocks(context)
@@ -87,7 +87,7 @@ public struct Gossip: ~Copyable {
     }
 
     /// Removes and returns what the shell must do, in order.
-    public mutating func takeOutbox() -> [GossipDirective] {
+    package mutating func takeOutbox() -> [GossipDirective] {
         defer { context.outbox = [] }
         return context.outbox
     }
@@ -95,7 +95,7 @@ public struct Gossip: ~Copyable {
     // MARK: Time
 
     /// When `advance` must be called at the latest.
-    public var nextWake: Instant {
+    package var nextWake: Instant {
         if witnesses.needsReview { return .zero }
         var next = links.nextWake(before: min(nextPeriod, consultations.sendAt))
         for peer in peers where peer.link != nil { next = min(next, exchangeDue(peer)) }
@@ -103,7 +103,8 @@ public struct Gossip: ~Copyable {
     }
 
     /// Does what is due.
-    public mutating func advance(tables: borrowing some FirstHandTables & ~Copyable, now: Instant, wallTime: WallTime) {
+    package mutating func advance(tables: borrowing some FirstHandTables & ~Copyable, now: Instant, wallTime: WallTime)
+    {
         if nextPeriod <= now {
             nextPeriod = now + settings.period
             clocks.read(wallTime: wallTime, now: now)
@@ -337,7 +338,7 @@ public struct Gossip: ~Copyable {
     // MARK: Frames
 
     /// Handles one whole frame.
-    public mutating func received(
+    package mutating func received(
         _ frame: UnsafeRawBufferPointer, on link: LinkID,
         tables: borrowing some FirstHandTables & HandoverTables & ~Copyable, now: Instant
     ) {

@@ -1,19 +1,19 @@
 import Basics
 
 /// One connection to a peer, numbered by the shell.
-public struct LinkID: Hashable, Comparable, Sendable {
+package struct LinkID: Hashable, Comparable, Sendable {
     /// Unique in one process, never reused.
-    public var number: UInt64
+    package var number: UInt64
 
     /// Wraps a number.
-    public init(_ number: UInt64) { self.number = number }
+    package init(_ number: UInt64) { self.number = number }
 
     /// The earlier one has the smaller number.
-    public static func < (left: LinkID, right: LinkID) -> Bool { left.number < right.number }
+    package static func < (left: LinkID, right: LinkID) -> Bool { left.number < right.number }
 }
 
 /// What the shell must do after the gossip core has decided. In order.
-public enum GossipDirective: Sendable {
+package enum GossipDirective: Sendable {
     /// Connect to a contact, by its number; `linkOpened` or `dialFailed` follows.
     case dial(contact: Int)
     /// Send these frames.
@@ -42,9 +42,9 @@ public enum GossipDirective: Sendable {
 }
 
 /// Something an operator may want to know.
-public struct GossipEvent: Hashable, Sendable {
+package struct GossipEvent: Hashable, Sendable {
     /// What happened.
-    public enum Kind: String, Hashable, Sendable, CaseIterable {
+    package enum Kind: String, Hashable, Sendable, CaseIterable {
         /// A peer takes part.
         case peerUp
         /// A peer does not answer any more.
@@ -66,7 +66,7 @@ public struct GossipEvent: Hashable, Sendable {
     }
 
     /// How urgent it is.
-    public enum Level: Hashable, Sendable {
+    package enum Level: Hashable, Sendable {
         /// The cluster's ordinary life.
         case info
         /// Somebody should look.
@@ -74,22 +74,22 @@ public struct GossipEvent: Hashable, Sendable {
     }
 
     /// What happened.
-    public var kind: Kind
+    package var kind: Kind
     /// How urgent it is.
-    public var level: Level
+    package var level: Level
     /// Which peer it is about.
-    public var peer: String?
+    package var peer: String?
     /// Which replica it is about.
-    public var replica: ReplicaIdentity?
+    package var replica: ReplicaIdentity?
     /// What kind of divergence it is about.
-    public var divergence: DivergenceKind?
+    package var divergence: DivergenceKind?
     /// One line, with the cause, and with what to do when something is to be done.
-    public var text: String
+    package var text: String
     /// The names and numbers in `text`.
     package var facts: EventFacts?
 
     /// Puts the parts together.
-    public init(
+    package init(
         kind: Kind, level: Level, peer: String? = nil, replica: ReplicaIdentity? = nil,
         divergence: DivergenceKind? = nil, text: String
     ) {

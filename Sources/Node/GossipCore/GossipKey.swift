@@ -1,17 +1,17 @@
 import Basics
 
 /// What a node needs of one pre-shared key to compare with peers.
-public struct GossipKey: Hashable, Sendable {
+package struct GossipKey: Hashable, Sendable {
     /// See `GossipSettings.hash`.
-    public var hash: KeyedHash
+    package var hash: KeyedHash
     /// See `GossipSettings.salt`.
-    public var salt: UInt64
+    package var salt: UInt64
 
-    public init(hash: KeyedHash, salt: UInt64) { (self.hash, self.salt) = (hash, salt) }
+    package init(hash: KeyedHash, salt: UInt64) { (self.hash, self.salt) = (hash, salt) }
 }
 
 /// Tables whose registration hashes can be computed again.
-public protocol RehashableTables: FirstHandTables, HandoverTables, ~Copyable {
+package protocol RehashableTables: FirstHandTables, HandoverTables, ~Copyable {
     /// From now on all hashes are made with this key.
     mutating func rehash(with hash: KeyedHash)
 }

@@ -1,47 +1,47 @@
 import Basics
 
 /// Bounds of everything the gossip core holds or sends, and how long it waits.
-public enum GossipLimits {
+package enum GossipLimits {
     /// Replicas asked about in one exchange, those closest to their end first: 8 KB.
-    public static let asks = 1_024
+    package static let asks = 1_024
     /// Unanswered questions about answers to probes that are remembered for one peer: one for each 1,024 of 32,000 brokers.
-    public static let signsRounds = 32
+    package static let signsRounds = 32
     /// Items asked for in one request; their answer fits a frame of 64 KiB.
-    public static let itemsAsked = 128
+    package static let itemsAsked = 128
     /// Reconciliations under way at one time, all peers together: each holds a copy of the sketch, 98 KB.
-    public static let reconciliations = 2
+    package static let reconciliations = 2
     /// Differing items of one peer that are named; beyond it only their number is told.
-    public static let namedDifferences = 4_096
+    package static let namedDifferences = 4_096
     /// Items of one peer's list that are put together from parts: ten times the largest cluster aimed at, 8 MB.
-    public static let listedItems = 1 << 20
+    package static let listedItems = 1 << 20
     /// Replicas about which what peers said is kept, beside those that this node knows itself.
-    public static let evidence = 131_072
+    package static let evidence = 131_072
     /// Peers known, listed or not: cluster.yaml allows 64 nodes.
-    public static let peers = 64
+    package static let peers = 64
     /// Tombstones and floors held: the departures of a whole cluster within two timeouts.
-    public static let departures = 65_536
+    package static let departures = 65_536
     /// Divergences held; further ones are counted only.
-    public static let divergences = 8_192
+    package static let divergences = 8_192
     /// Divergences newly noted in one turn: each is a few lines of text, and 3 us.
-    public static let newDivergences = 128
+    package static let newDivergences = 128
     /// Bytes of one replica's image that are put together from pieces: what one registration may hold.
-    public static let imageBytes = 16 << 20
+    package static let imageBytes = 16 << 20
     /// Links open at one time: two for each peer while one takes the other's place. More where more peers are listed.
-    public static let links = 2 * peers
+    package static let links = 2 * peers
     /// Exchanges without an answer after which the link is given up and dialled again.
-    public static let missedExchanges = 3
+    package static let missedExchanges = 3
     /// Between two dials of one contact, however slow the cluster's rhythm: what an operator is ready to wait for.
-    public static let longestBackoff: Duration = .seconds(30)
+    package static let longestBackoff: Duration = .seconds(30)
     /// Handovers fetched at one time.
-    public static let handoverSources = 2
+    package static let handoverSources = 2
     /// Keys known, deleted ones included: many times the largest configuration known.
-    public static let operationKeys = 65_536
+    package static let operationKeys = 65_536
     /// Bytes of their names and values: twice what a NameServer accepts.
-    public static let operationBytes = 16 << 20
+    package static let operationBytes = 16 << 20
     /// Deleted keys remembered; above it the older half is forgotten early.
-    public static let tombstonesOfKeys = 16_384
+    package static let tombstonesOfKeys = 16_384
     /// Stalls remembered for each peer that saw them.
-    public static let stalls = 16
+    package static let stalls = 16
     /// The longest timeout of a broker. A longer one that a peer reports is cut to this.
     static let longestTimeout: Duration = .seconds(86_400)
 }

@@ -1,5 +1,5 @@
 /// How far a node's word counts. Its peers trust only a ready one; it starts warming.
-public enum NodeState: UInt8, Hashable, Sendable, CaseIterable {
+package enum NodeState: UInt8, Hashable, Sendable, CaseIterable {
     /// Started, and not yet sure to have heard of every broker: no witness, and nobody's source of a snapshot.
     case warming = 0
     /// Its table is complete as far as it can know.
@@ -10,5 +10,5 @@ public enum NodeState: UInt8, Hashable, Sendable, CaseIterable {
     case draining = 3
 
     /// In lower case, as status shows it.
-    public var name: String { ["warming", "ready", "isolated", "draining"][Int(rawValue)] }
+    package var name: String { ["warming", "ready", "isolated", "draining"][Int(rawValue)] }
 }

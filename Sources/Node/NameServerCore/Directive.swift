@@ -3,7 +3,7 @@ import FailureDetector
 import Remoting
 
 /// What the shell must do after the core has decided. In order.
-public enum Directive: Sendable {
+package enum Directive: Sendable {
     /// Close the connection.
     case close(UInt64)
     /// A broker with this advertised address registers over a new connection. Answer with `BrokerEvent.connected`.
@@ -43,7 +43,7 @@ public enum Directive: Sendable {
 }
 
 /// How `NameServer.handle` left a request.
-public enum Handled: Sendable {
+package enum Handled: Sendable {
     /// Answered, as far as an answer was due.
     case done
     /// A large registration: run `decode()` on a worker thread, then call `NameServer.finish`, or `begin` and

@@ -17,13 +17,13 @@ import Serving
 ///
 /// Not thread-safe, never blocks, reads no clock. Requests take effect in the order in which they are handed in, so what
 /// belongs to an older registration can never undo a newer one that was handed in before it.
-public struct NameServer: ~Copyable {
+package struct NameServer: ~Copyable {
     /// RocketMQ's settings, as changed by 318 since the start.
-    public var properties: NamesrvProperties { _read { yield registry.properties } }
+    package var properties: NamesrvProperties { _read { yield registry.properties } }
     /// The bounds in force.
-    public var limits: NameServerLimits { registry.limits }
+    package var limits: NameServerLimits { registry.limits }
     /// The counts of requests and of their outcomes.
-    public var counters: Counters { registry.counters.adding(requestCounters) }
+    package var counters: Counters { registry.counters.adding(requestCounters) }
     /// What `registry` does not count.
     var requestCounters = Counters()
 
@@ -31,7 +31,7 @@ public struct NameServer: ~Copyable {
     package var name: String
     let software: String
     /// The commit that the program was built from, for the status; nil if it is not known.
-    public var commit: String?
+    package var commit: String?
     package let startedAt: Instant
     /// The black list as it was at the start; 318 cannot change it.
     let refusedKeys: Set<String>
@@ -44,22 +44,22 @@ public struct NameServer: ~Copyable {
     package var serving: ServingState
 
     /// The address views; `change(views:)` sets them.
-    public var views: [AddressView] { responder.views }
+    package var views: [AddressView] { responder.views }
     var callers = CallerLog()
     var topicScan = TopicScan()
     var viewWatch = ViewWatch()
 
     /// Decides which brokers are in the routes, and when they leave the tables.
-    public var detector: FailureDetector { _read { yield registry.detector } }
+    package var detector: FailureDetector { _read { yield registry.detector } }
 
     /// The shell's warnings, for the node's status.
-    public var warnings: [NodeWarning] = []
+    package var warnings: [NodeWarning] = []
     package var findings: [NodeStatus.Finding] = []
     /// For the first-hand brokers that do not register from the IP address that they advertise: the one that they do.
     package var otherSources: [BrokerID: String] = [:]
 
     /// Grows with every change of what is served, and with every event.
-    public var revision: UInt64 { registry.tables.now + registry.events.lastSequence }
+    package var revision: UInt64 { registry.tables.now + registry.events.lastSequence }
 
     /// An empty node.
     ///
@@ -69,7 +69,7 @@ public struct NameServer: ~Copyable {
     ///   - kv: the key-value configuration read at start.
     ///   - detector: without brokers.
     ///   - startedAt: from which `waitSecondsForService` counts.
-    public init(
+    package init(
         name: String = "namesrv", software: String = "hearsay", properties: NamesrvProperties,
         limits: NameServerLimits = NameServerLimits(), kv: KVConfigFile = KVConfigFile(),
         detector: consuming FailureDetector = FailureDetector(), startedAt: Instant
@@ -92,7 +92,7 @@ public struct NameServer: ~Copyable {
     /// - Parameters:
     ///   - body: the frame's body; empty is no body.
     ///   - connection: a number that the shell gives to one connection only; 0 binds nothing.
-    public mutating func handle(
+    package mutating func handle(
         _ header: borrowing CommandHeader, body: UnsafeRawBufferPointer, from connection: UInt64,
         as caller: Caller = Caller(), now: Instant, wallTime: WallTime, output: inout ByteWriter,
         directives: inout [Directive]

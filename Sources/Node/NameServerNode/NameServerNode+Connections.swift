@@ -6,7 +6,7 @@ import Platform
 
 extension NameServerNode: ListenerHandler {
     /// Gives each accepted connection its handler.
-    public func accept(_ stream: any ByteStream) -> (any StreamHandler)? { accept(stream, viewPort: 0) }
+    package func accept(_ stream: any ByteStream) -> (any StreamHandler)? { accept(stream, viewPort: 0) }
 
     /// - Parameter viewPort: the port of the address view that it came through; 0 for the main port.
     package func accept(_ stream: any ByteStream, viewPort: UInt16) -> any StreamHandler {

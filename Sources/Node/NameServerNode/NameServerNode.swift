@@ -18,12 +18,12 @@ import RemotingTransport
 import Serving
 
 /// A NameServer node on a platform.
-public final class NameServerNode {
+package final class NameServerNode {
     /// Where the node listens, with the port the system chose.
-    public var address: Address { listener?.address ?? options.listen }
+    package var address: Address { listener?.address ?? options.listen }
 
     /// Hears what brokers are to be told unasked (905), and which of them; for checks.
-    public var onNotice: ((_ addresses: [String], RemotingCommand) -> Void)?
+    package var onNotice: ((_ addresses: [String], RemotingCommand) -> Void)?
 
     let platform: any Platform
     let options: NodeOptions
@@ -99,7 +99,7 @@ public final class NameServerNode {
     ///
     /// - Throws: `PlatformError` when the file exists and cannot be read, or certificates or accounts cannot be
     ///   used.
-    public init(platform: any Platform, options: NodeOptions, logger: Logger) throws(PlatformError) {
+    package init(platform: any Platform, options: NodeOptions, logger: Logger) throws(PlatformError) {
         self.platform = platform
         self.options = options
         (name, listedAddress) = (options.name, options.listedAddress)
@@ -137,7 +137,7 @@ public final class NameServerNode {
     deinit { underWay.deallocate() }
 
     /// Opens the port and starts the scan.
-    public func start() throws(PlatformError) {
+    package func start() throws(PlatformError) {
         var streams = options.stream
         // `room` decides whom there is none for.
         streams.connectionLimit = .max
@@ -168,7 +168,7 @@ public final class NameServerNode {
     /// RocketMQ's NameServer answers newer clients GO_AWAY (1500) meanwhile (protocol.md 1.13). They then dial the address that they
     /// have anew, which leads back here, and take the second GO_AWAY for a failure, until the node is gone. What makes them go on
     /// to the next address is that their connection closes: so nothing but the end moves them, and no request fails before.
-    public func shutdown(completion: @escaping () -> Void) {
+    package func shutdown(completion: @escaping () -> Void) {
         guard shutdownPhase == .running else { return }
         onStopped = completion
         let properties = core.properties
@@ -321,29 +321,29 @@ public final class NameServerNode {
     }
 
     /// Where the node listens for peers; nil in mode off.
-    public var gossipAddress: Address? { gossip?.address }
+    package var gossipAddress: Address? { gossip?.address }
 
     /// Where the node answers HTTP; nil without it.
-    public var httpAddress: Address? { http?.address }
+    package var httpAddress: Address? { http?.address }
 
     /// What the node is doing; stays where it is as long as the node.
-    public var requestUnderWay: UnsafePointer<RequestUnderWay> { UnsafePointer(underWay) }
+    package var requestUnderWay: UnsafePointer<RequestUnderWay> { UnsafePointer(underWay) }
 
     /// Looks at the tables, for checks; nothing may be kept of them.
-    public func inspectTables<Result>(_ body: (borrowing NameServer) -> Result) -> Result { body(core) }
+    package func inspectTables<Result>(_ body: (borrowing NameServer) -> Result) -> Result { body(core) }
 
     /// How many registrations went to another thread, for checks.
-    public var inspectedLargeRegistrations: Int { registrations.count }
+    package var inspectedLargeRegistrations: Int { registrations.count }
 
     /// For checks: one page of `/api/topics`.
-    public func inspectTopics(prefix: String, after: String?, limit: Int) -> [UInt8] {
+    package func inspectTopics(prefix: String, after: String?, limit: Int) -> [UInt8] {
         JSONWriter.object(.standard) {
             core.encodeTopics(prefix: prefix, after: after, limit: limit, to: &$0)
         }
     }
 
     /// Looks at the gossip core, for checks; nil in mode off.
-    public func inspectGossip<Result>(_ body: (borrowing Gossip) -> Result) -> Result? {
+    package func inspectGossip<Result>(_ body: (borrowing Gossip) -> Result) -> Result? {
         guard let gossip else { return nil }
         return body(gossip.core)
     }

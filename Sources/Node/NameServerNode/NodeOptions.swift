@@ -7,51 +7,51 @@ import Remoting
 import RemotingTransport
 
 /// What one node is told at start.
-public struct NodeOptions: Sendable {
+package struct NodeOptions: Sendable {
     /// The node's name in logs and status; default `namesrv`.
-    public var name = "namesrv"
+    package var name = "namesrv"
     /// Program and version, for the status.
-    public var software = "hearsay"
+    package var software = "hearsay"
     /// The commit that the program was built from; nil if it is not known.
-    public var commit: String?
+    package var commit: String?
     /// Where brokers and clients connect; port 0 lets the system choose. Default 0.0.0.0:9876.
-    public var listen = Address(host: "0.0.0.0", port: 9876)
+    package var listen = Address(host: "0.0.0.0", port: 9876)
     /// RocketMQ's own settings.
-    public var properties: NamesrvProperties
+    package var properties: NamesrvProperties
     /// Bounds of the tables.
-    public var limits = NameServerLimits()
+    package var limits = NameServerLimits()
     /// Bounds of one connection, and how many there may be: above `connectionLimit` whoever has been idle for longest makes room,
     /// but for brokers. Idle connections close after 120 s, as RocketMQ's.
-    public var stream: StreamOptions
+    package var stream: StreamOptions
     /// Connections beside them that have yet to send their first request; above it the oldest of these is closed. Default 1024, as
     /// many as the kernel keeps for a listener (`backlog`).
-    public var newcomerLimit = 1_024
+    package var newcomerLimit = 1_024
     /// The largest frame accepted, length word included. Default 16 MiB, as RocketMQ's.
-    public var frameLimit = FrameLimits.frameBytes
+    package var frameLimit = FrameLimits.frameBytes
     /// How often the tables are scanned. Default 10 s. Brokers leave when they are due, and wait for no scan, unless `removesAsStock`.
-    public var scanInterval: Duration = .seconds(10)
+    package var scanInterval: Duration = .seconds(10)
     /// Whether brokers leave as Apache's NameServer has them leave, for comparisons with it: at once when their connection closes,
     /// whatever became of it, and by their timeouts at the next scan only. Default false: a broker leaves when it is due, and is
     /// probed when its connection closes.
-    public var removesAsStock = false
+    package var removesAsStock = false
     /// Whether and where brokers are probed.
-    public var probes = ProbeOptions()
+    package var probes = ProbeOptions()
     /// How long a shutdown waits for answers in flight. Default 3 s.
-    public var shutdownDeadline: Duration = .seconds(3)
+    package var shutdownDeadline: Duration = .seconds(3)
     /// The largest kvConfig.json read at start. Default 64 MiB.
-    public var kvFileLimit = 64 << 20
+    package var kvFileLimit = 64 << 20
     /// The configured key-value file, if this user may not enter its directory. The node then refuses key-value requests.
     package var forbiddenStore: String?
     /// With `enableControllerInNamesrv`: where this host's controller listens. Nil if the configuration names no such address.
     package var controller: Address?
     /// Where and what the node answers over HTTP; nil for not at all.
-    public var http: HTTPOptions?
+    package var http: HTTPOptions?
     /// Whether and where the node remembers its past; nil (the default) for nothing but its last 64 events.
-    public var history: HistoryOptions?
+    package var history: HistoryOptions?
     /// Whether the node keeps the names of its brokers beside its key-values, and waits for them after a restart. Default false.
-    public var remembersBrokers = false
+    package var remembersBrokers = false
     /// Whether it refuses unknown topics while it lacks brokers that it knows of. Default true.
-    public var gatesAfterRestart = true
+    package var gatesAfterRestart = true
     /// The other NameServers, which the node asks for their brokers at its start and while it has none. Default none.
     package var otherNodes: [(name: String, address: Address)] = []
     /// This node's own address in that list.
@@ -63,19 +63,19 @@ public struct NodeOptions: Sendable {
     /// All broker groups with a master, if the caller starts them itself. They replace the stored list. Default none.
     package var allBrokerGroups: Set<String> = []
     /// How the node gossips; nil for mode off: no socket, no comparison.
-    public var gossip: GossipOptions?
+    package var gossip: GossipOptions?
 
     /// Further ports, each with its own addresses of the brokers.
-    public var views: [AddressView] = []
+    package var views: [AddressView] = []
 
     /// Who may do what.
-    public var access = AccessOptions()
+    package var access = AccessOptions()
 
     /// TLS on the remoting port; nil = `disabled`: TLS connections are closed.
-    public var tls: RemotingTLSOptions?
+    package var tls: RemotingTLSOptions?
 
     /// The defaults above around the given properties.
-    public init(properties: NamesrvProperties) {
+    package init(properties: NamesrvProperties) {
         self.properties = properties
         stream = StreamOptions()
         stream.idleTimeout = .seconds(120)
@@ -92,7 +92,7 @@ extension NodeOptions {
     }
 
     /// How many files the process must be allowed to open (`ulimit -n`) to use all that its limits grant.
-    public var openFiles: Int { stream.connectionLimit + newcomerLimit + probeFiles + otherFiles }
+    package var openFiles: Int { stream.connectionLimit + newcomerLimit + probeFiles + otherFiles }
 
     /// Without gossip a probe connection only takes the place of a registration connection that has closed.
     private var probeFiles: Int { gossip != nil && probes.isEnabled ? probes.connectionLimit : 0 }
@@ -103,7 +103,7 @@ extension NodeOptions {
     /// Keeps connections within what the process may open, so that room is made before the system refuses them.
     ///
     /// - Returns: what to tell the operator; nil when nothing had to change.
-    public mutating func keepWithin(openFiles allowed: Int) -> String? {
+    package mutating func keepWithin(openFiles allowed: Int) -> String? {
         let (wanted, needed) = (stream.connectionLimit, openFiles)
         guard allowed < needed else { return nil }
         // Where there are few, not everything else will be open at the same time.

@@ -8,7 +8,7 @@ import Platform
 
 extension NameServerNode {
     /// RocketMQ's settings in force.
-    public var settings: NamesrvProperties { core.properties }
+    package var settings: NamesrvProperties { core.properties }
 
     /// Takes over from other options: RocketMQ's settings and the limits of the tables as far as they count while a node runs,
     /// access and accounts, views, TLS, how long connections may idle, `http.brokerMetrics`, the list of nodes, the gossip keys, who may
@@ -17,7 +17,7 @@ extension NameServerNode {
     /// Certificates and accounts are read anew even if their names are the same. What 318 changed since the start is undone.
     ///
     /// - Throws: when certificates or accounts cannot be used, a port cannot be opened, or the node is stopping; then nothing has changed.
-    public func reconfigure(_ new: NodeOptions, level: LogLevel) throws(PlatformError) {
+    package func reconfigure(_ new: NodeOptions, level: LogLevel) throws(PlatformError) {
         guard shutdownPhase == .running else {
             throw PlatformError(operation: "reconfigure", name: "stopping", message: "the node is stopping")
         }

@@ -1,9 +1,9 @@
 /// What a node is doing, for whoever must tell after a crash: two numbers, at a place that stays as long as the node.
-public struct RequestUnderWay: Hashable, Sendable {
+package struct RequestUnderWay: Hashable, Sendable {
     /// RocketMQ's request code, or one of the values below.
-    public var code = RequestUnderWay.idle
+    package var code = RequestUnderWay.idle
     /// The number of the connection that it came over; 0 for HTTP, and while there is none.
-    public var connection: UInt64 = 0
+    package var connection: UInt64 = 0
 
     /// A request that is not decoded yet, or whose code makes no sense.
     static let unread: Int32 = -1

@@ -29,7 +29,7 @@ struct ExperimentCommand: ParsableCommand {
 
 extension DriverKind: ExpressibleByArgument {
     /// What each is.
-    public static var allValueDescriptions: [String: String] {
+    package static var allValueDescriptions: [String: String] {
         [
             "live": "real processes connected through fault-injecting proxies; needs no privileges",
             "netns": "real processes in network namespaces with packet filters; needs root",

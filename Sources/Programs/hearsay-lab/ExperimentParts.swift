@@ -53,7 +53,7 @@ func armsListed(in list: String?) throws -> [Arm]? {
 
 extension Scenario.Setting: ExpressibleByArgument {
     /// Reads `place=value`.
-    public init?(argument: String) { self.init(argument) }
+    package init?(argument: String) { self.init(argument) }
 }
 
 /// The words of an option; none if it was not given.

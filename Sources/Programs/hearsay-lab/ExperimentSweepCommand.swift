@@ -122,5 +122,5 @@ struct ExperimentSweepCommand: LongRunningCommand {
 
 extension Variation: ExpressibleByArgument {
     /// Reads `place=a,b,c`.
-    public init?(argument: String) { self.init(argument) }
+    package init?(argument: String) { self.init(argument) }
 }

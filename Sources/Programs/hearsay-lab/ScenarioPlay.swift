@@ -1,6 +1,6 @@
 import Arguments
+import Basics
 import Commands
-import GossipCore
 import Simulator
 
 /// One written scenario, played in some modes: what `hearsay simulate --scenario` does.

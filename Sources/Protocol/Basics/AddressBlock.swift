@@ -1,7 +1,7 @@
 import Glibc
 
 /// A block of IP addresses in CIDR notation (RFC 4632, RFC 4291 section 2.3): `10.0.0.0/8`, `fd00::/8`, `10.0.0.5/32`.
-public struct AddressBlock: Hashable, Sendable, CustomStringConvertible {
+package struct AddressBlock: Hashable, Sendable, CustomStringConvertible {
     private let first: IPAddress
     private let prefix: Int
 
@@ -9,7 +9,7 @@ public struct AddressBlock: Hashable, Sendable, CustomStringConvertible {
     ///
     /// Nil for anything else, also when bits are set beyond the prefix, for then it is not clear which part was meant,
     /// and for IPv4 addresses in IPv6 notation.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count == 2, let prefix = Int(parts[1]), String(prefix) == parts[1],
             let first = IPAddress(parts[0]), (0...first.width).contains(prefix),
@@ -26,28 +26,28 @@ public struct AddressBlock: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Whether the block has this address, given in digits as `Address.host` has it; false for anything else.
-    public func contains(_ host: String) -> Bool { IPAddress(host: host).map(contains) ?? false }
+    package func contains(_ host: String) -> Bool { IPAddress(host: host).map(contains) ?? false }
 
     /// Whether the block has this address.
-    public func contains(_ address: IPAddress) -> Bool { address.masked(to: prefix) == first }
+    package func contains(_ address: IPAddress) -> Bool { address.masked(to: prefix) == first }
 
     /// Whether the block has all addresses of the other one.
-    public func contains(_ other: AddressBlock) -> Bool { other.prefix >= prefix && contains(other.first) }
+    package func contains(_ other: AddressBlock) -> Bool { other.prefix >= prefix && contains(other.first) }
 
     /// This machine's own addresses: 127.0.0.0/8 and ::1/128.
-    public static let loopback = blocks("127.0.0.0/8", "::1/128")
+    package static let loopback = blocks("127.0.0.0/8", "::1/128")
 
     /// Every address: 0.0.0.0/0 and ::/0.
-    public static let everywhere = blocks("0.0.0.0/0", "::/0")
+    package static let everywhere = blocks("0.0.0.0/0", "::/0")
 
     private static func blocks(_ texts: String...) -> [AddressBlock] { texts.compactMap { AddressBlock($0) } }
 
     /// As it is read, the address in its canonical spelling.
-    public var description: String { "\(first.text)/\(prefix)" }
+    package var description: String { "\(first.text)/\(prefix)" }
 }
 
 /// An IP address as bits.
-public struct IPAddress: Hashable, Sendable {
+package struct IPAddress: Hashable, Sendable {
     /// The first 64 bits; of IPv4, all 32 and then zeros.
     private var high: UInt64
     /// The last 64 bits.
@@ -59,7 +59,7 @@ public struct IPAddress: Hashable, Sendable {
     /// Reads digits, as `Address.host` has them; nil for anything else.
     ///
     /// An IPv4 address mapped into IPv6 (`::ffff:10.0.0.1`) is IPv4, and a zone (`%eth0`) does not count.
-    public init?(host: String) { self.init(host.prefix { $0 != "%" }) }
+    package init?(host: String) { self.init(host.prefix { $0 != "%" }) }
 
     /// The same without a zone.
     package init?(_ text: Substring) {

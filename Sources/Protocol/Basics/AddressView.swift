@@ -1,27 +1,27 @@
 /// A further port of a node, whose answers give brokers other addresses than those they advertise.
-public struct AddressView: Hashable, Sendable {
+package struct AddressView: Hashable, Sendable {
     /// Unique among the views of a node.
-    public var name: String
+    package var name: String
     /// Where the node listens for it; the host is that of its main port.
-    public var port: UInt16
+    package var port: UInt16
     /// Outer addresses, by `name:id` or by the advertised address. `name:id` wins.
-    public var addresses: [String: Address]
+    package var addresses: [String: Address]
     /// The outer address of all other brokers, with `{name}`, `{id}`, `{host}` and `{port}`; nil omits them.
-    public var template: String?
+    package var template: String?
     /// Whether brokers may register through it.
-    public var allowsRegistration = false
+    package var allowsRegistration = false
     /// Whether it takes administrative requests.
-    public var allowsAdministration = false
+    package var allowsAdministration = false
     /// Whether it takes only the requests of RocketMQ's producers and consumers.
     package var clientsOnly = false
 
     /// A view that only reads.
-    public init(name: String, port: UInt16, addresses: [String: Address] = [:], template: String? = nil) {
+    package init(name: String, port: UInt16, addresses: [String: Address] = [:], template: String? = nil) {
         (self.name, self.port, self.addresses, self.template) = (name, port, addresses, template)
     }
 
     /// What clients of this view dial for a broker; nil if there is no such address.
-    public func outerAddress(name: String, id: Int64, advertised: String) -> Address? {
+    package func outerAddress(name: String, id: Int64, advertised: String) -> Address? {
         if let address = addresses["\(name):\(id)"] ?? addresses[advertised] { return address }
         guard let template else { return nil }
         let inner = Address(advertised)
@@ -47,7 +47,7 @@ public struct AddressView: Hashable, Sendable {
     private static func isBrace(_ character: Character) -> Bool { character == "{" || character == "}" }
 
     /// The rules as one line, equal for equal rules. The port is left out: nodes of one host need different ones.
-    public var rules: String {
+    package var rules: String {
         let entries = addresses.map { "\($0.key) -> \($0.value)" }.sorted() + (template.map { ["default \($0)"] } ?? [])
         let allowed =
             (allowsRegistration ? ["allows register"] : []) + (allowsAdministration ? ["allows administer"] : [])
@@ -55,7 +55,7 @@ public struct AddressView: Hashable, Sendable {
     }
 
     /// One sentence for each pair of brokers whose outer addresses would lead a client to the wrong one.
-    public static func clashes(_ brokers: [(label: String, outer: Address)]) -> [String] {
+    package static func clashes(_ brokers: [(label: String, outer: Address)]) -> [String] {
         var owners: [Address: String] = [:]
         var found: [String] = []
         let sorted = brokers.sorted { $0.label < $1.label }.map {

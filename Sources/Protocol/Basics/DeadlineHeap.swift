@@ -1,5 +1,5 @@
 /// Values by the time they are due, earliest first (a binary heap); equal times come in the order of their insertion.
-public struct DeadlineHeap<Value> {
+package struct DeadlineHeap<Value> {
     fileprivate struct Item {
         var due: Instant
         var number: UInt64
@@ -12,16 +12,16 @@ public struct DeadlineHeap<Value> {
     private var inserted: UInt64 = 0
 
     /// No values.
-    public init() {}
+    package init() {}
 
     /// How many values there are.
-    public var count: Int { items.count }
+    package var count: Int { items.count }
 
     /// When the earliest value is due; `.distantFuture` when there is none.
-    public var next: Instant { items.first?.due ?? .distantFuture }
+    package var next: Instant { items.first?.due ?? .distantFuture }
 
     /// Adds a value.
-    public mutating func insert(_ value: Value, due: Instant) {
+    package mutating func insert(_ value: Value, due: Instant) {
         inserted += 1
         items.append(Item(due: due, number: inserted, value: value))
         var child = items.count - 1
@@ -32,7 +32,7 @@ public struct DeadlineHeap<Value> {
     }
 
     /// Takes the earliest value if it is due.
-    public mutating func popDue(now: Instant) -> Value? {
+    package mutating func popDue(now: Instant) -> Value? {
         guard let first = items.first, first.due <= now else { return nil }
         items.swapAt(0, items.count - 1)
         items.removeLast()
@@ -41,7 +41,7 @@ public struct DeadlineHeap<Value> {
     }
 
     /// Drops every value that is of no use any more.
-    public mutating func removeAll(where condition: (Value) -> Bool) {
+    package mutating func removeAll(where condition: (Value) -> Bool) {
         items.removeAll { condition($0.value) }
         for parent in stride(from: items.count / 2 - 1, through: 0, by: -1) { sink(parent) }
     }

@@ -4,7 +4,7 @@
 /// entry's time stamp and leaves the queue alone. When the scan reaches the queued instant it looks at the stamp, and
 /// puts the entry back with its true deadline if that is still to come. So a heartbeat costs nothing here, and a scan
 /// costs only what is due: each entry comes up at most once per timeout.
-public struct ExpiryQueue: Sendable {
+package struct ExpiryQueue: Sendable {
     private struct Item {
         var due: Instant
         var entry: ReplicaToken
@@ -15,22 +15,22 @@ public struct ExpiryQueue: Sendable {
     private var positions: ContiguousArray<Int32> = []
 
     /// An empty queue.
-    public init() {}
+    package init() {}
 
     /// How many entries are queued.
-    public var count: Int { heap.count }
+    package var count: Int { heap.count }
 
     /// The entry to look at first, and when.
-    public var first: (due: Instant, entry: ReplicaToken)? { heap.first.map { ($0.due, $0.entry) } }
+    package var first: (due: Instant, entry: ReplicaToken)? { heap.first.map { ($0.due, $0.entry) } }
 
     /// When the entry is to be looked at; nil when it is not queued.
-    public func due(of entry: ReplicaToken) -> Instant? {
+    package func due(of entry: ReplicaToken) -> Instant? {
         guard entry.index < positions.count, positions[entry.index] >= 0 else { return nil }
         return heap[Int(positions[entry.index])].due
     }
 
     /// Queues the entry for `due`, wherever it stood before.
-    public mutating func set(_ entry: ReplicaToken, due: Instant) {
+    package mutating func set(_ entry: ReplicaToken, due: Instant) {
         while positions.count <= entry.index { positions.append(-1) }
         let position = Int(positions[entry.index])
         if position < 0 {
@@ -44,13 +44,13 @@ public struct ExpiryQueue: Sendable {
     }
 
     /// Queues the entry for `due` unless it comes up earlier than that anyway.
-    public mutating func setNoLater(_ entry: ReplicaToken, due: Instant) {
+    package mutating func setNoLater(_ entry: ReplicaToken, due: Instant) {
         let position = entry.index < positions.count ? Int(positions[entry.index]) : -1
         if position < 0 || due < heap[position].due { set(entry, due: due) }
     }
 
     /// Forgets the entry.
-    public mutating func remove(_ entry: ReplicaToken) {
+    package mutating func remove(_ entry: ReplicaToken) {
         guard entry.index < positions.count, positions[entry.index] >= 0 else { return }
         let position = Int(positions[entry.index])
         positions[entry.index] = -1
@@ -97,5 +97,5 @@ public struct ExpiryQueue: Sendable {
 
 extension ReplicaToken {
     /// The number as an index into an array.
-    @inlinable public var index: Int { Int(number) }
+    @inlinable package var index: Int { Int(number) }
 }

@@ -1,5 +1,5 @@
 /// A change of what a node knows first-hand, as its tables tell its gossip; they show it already.
-public enum FirstHandChange: Sendable, Hashable {
+package enum FirstHandChange: Sendable, Hashable {
     /// An accepted registration made the replica known or changed its summary. Its identity may be
     /// another than before, when it registers under another id. Also when topics left its image, which is no sign of life.
     case registered(ReplicaToken)
@@ -15,7 +15,7 @@ public enum FirstHandChange: Sendable, Hashable {
 }
 
 /// Why a replica's first-hand entry ended.
-public enum FirstHandRemoval: UInt8, Hashable, Sendable, CaseIterable {
+package enum FirstHandRemoval: UInt8, Hashable, Sendable, CaseIterable {
     /// UNREGISTER_BROKER: it said goodbye.
     case unregistered
     /// It was silent for longer than its timeout.
@@ -29,7 +29,7 @@ public enum FirstHandRemoval: UInt8, Hashable, Sendable, CaseIterable {
 }
 
 /// What an administrator wrote at a node.
-public enum AdministratorWrite: Sendable, Hashable {
+package enum AdministratorWrite: Sendable, Hashable {
     /// 100, or 102 (`value` nil). A 100 without a value hides the key, and is told as its deletion. The stamp is the one that was made
     /// for it; 0 for none.
     case keyValue(namespace: String, key: String, value: String?, stamp: UInt64 = 0)

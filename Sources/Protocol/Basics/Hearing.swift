@@ -1,26 +1,26 @@
 /// When and how a node last heard a replica itself.
-public struct Hearing: Hashable, Sendable {
+package struct Hearing: Hashable, Sendable {
     /// The last sign of life: registration, BROKER_HEARTBEAT or QUERY_DATA_VERSION.
-    public var lastHeard: Instant
+    package var lastHeard: Instant
     /// The last registration, repeated ones included: how old the content is.
-    public var registeredAt: Instant
+    package var registeredAt: Instant
     /// Whether the connection of the last registration is open.
-    public var isConnected: Bool
+    package var isConnected: Bool
     /// Its usual time between two signs of life. Starts at a quarter of the timeout and moves a quarter of the way with
     /// each gap; gaps below a fortieth of the timeout are not counted, and it stays between a twelfth and a half.
-    public var interval: Duration
+    package var interval: Duration
     /// Silence it is granted; 0 or less: none.
-    public var timeout: Duration
+    package var timeout: Duration
     /// The last heartbeat, or the sending of the last probe that it answered.
-    public var lastSign: Instant
+    package var lastSign: Instant
     /// The last answer at its listen port; nil if this node does not probe it regularly.
-    public var portAnswer: Instant?
+    package var portAnswer: Instant?
     /// Whether no node can reach it.
-    public var isUnreachable = false
+    package var isUnreachable = false
     /// Why the node leaves it out of its answers; nil while it does not.
-    public var aside: AsideReason?
+    package var aside: AsideReason?
     /// Until when a peer's newer heartbeat keeps it; nil if there is none.
-    public var heldUntil: Instant?
+    package var heldUntil: Instant?
     /// Where this node probes it; nil if it has no address that it may dial.
     package var probeTarget: ProbeEndpoint?
     /// Whether it may be dead: no node has had a heartbeat or an answer for some probe intervals, or it is in doubt after a close.
@@ -29,7 +29,7 @@ public struct Hearing: Hashable, Sendable {
     package var isDisplaced = false
 
     /// Puts the parts together.
-    public init(
+    package init(
         lastHeard: Instant, registeredAt: Instant, isConnected: Bool, interval: Duration, timeout: Duration,
         aside: AsideReason? = nil, heldUntil: Instant? = nil
     ) {

@@ -6,29 +6,29 @@
 /// Counts whole numbers, nanoseconds for example, in memory that never grows, and finds quantiles among them.
 ///
 /// A quantile is never below the one of the sorted numbers, and above it by less than one part in 2^(significantBits - 1).
-public struct Histogram: Hashable, Sendable {
+package struct Histogram: Hashable, Sendable {
     /// Numbers from about 2^42 on, 73 minutes in nanoseconds, are counted together, and a quantile among them is `maximum`.
-    public static let rangeBits = 42
+    package static let rangeBits = 42
 
     /// Binary digits that count: numbers of no more digits are counted one by one.
-    public let significantBits: Int
+    package let significantBits: Int
     /// How many numbers were recorded.
-    public private(set) var count = 0
+    package private(set) var count = 0
     /// The largest of them, exactly; 0 when there is none.
-    public private(set) var maximum: Int64 = 0
+    package private(set) var maximum: Int64 = 0
     private var buckets: [Int]
 
     /// Nothing recorded.
     ///
     /// - Parameter significantBits: 1 to 16. 11, the default, is three decimal digits in 264 KiB; 6 is 3 % in 9 KiB.
-    public init(significantBits: Int = 11) {
+    package init(significantBits: Int = 11) {
         precondition((1...16).contains(significantBits), "\(significantBits) significant bits")
         self.significantBits = significantBits
         buckets = [Int](repeating: 0, count: (Self.rangeBits - significantBits + 2) << (significantBits - 1))
     }
 
     /// Counts one number; a negative one counts as 0.
-    public mutating func record(_ value: Int64) {
+    package mutating func record(_ value: Int64) {
         let value = max(0, value)
         count += 1
         maximum = max(maximum, value)
@@ -36,7 +36,7 @@ public struct Histogram: Hashable, Sendable {
     }
 
     /// Adds what another histogram of the same precision counted.
-    public mutating func add(_ other: Histogram) {
+    package mutating func add(_ other: Histogram) {
         precondition(significantBits == other.significantBits, "histograms of different precision")
         count += other.count
         maximum = max(maximum, other.maximum)
@@ -44,7 +44,7 @@ public struct Histogram: Hashable, Sendable {
     }
 
     /// The number that `fraction` (0 to 1) of the recorded ones do not exceed; 0 when there is none.
-    public func quantile(_ fraction: Double) -> Int64 {
+    package func quantile(_ fraction: Double) -> Int64 {
         let rank = max(1, Int((fraction * Double(count)).rounded(.up)))
         var seen = 0
         for counted in counted {
@@ -55,7 +55,7 @@ public struct Histogram: Hashable, Sendable {
     }
 
     /// What was recorded, in order: ranges of numbers that count as equal, and how many there were of each.
-    public var counted: some Sequence<(values: ClosedRange<Int64>, count: Int)> {
+    package var counted: some Sequence<(values: ClosedRange<Int64>, count: Int)> {
         buckets.indices.lazy.filter { buckets[$0] > 0 }.map { (values(in: $0), buckets[$0]) }
     }
 

@@ -63,29 +63,29 @@ public struct WallTime: Hashable, Comparable, Sendable {
 
 extension Duration {
     /// As `.nanoseconds`, in one multiplication.
-    @inlinable public init(wholeNanoseconds: Int64) {
+    @inlinable package init(wholeNanoseconds: Int64) {
         self.init(attoseconds: Int128(wholeNanoseconds) &* 1_000_000_000)
     }
 
     /// The duration in nanoseconds, saturated to 64 bits (292 years).
-    @inlinable public var wholeNanoseconds: Int64 {
+    @inlinable package var wholeNanoseconds: Int64 {
         // 10⁹ is 2⁹ × 5⁹: up to two hours and a half need no division of 128 bits.
         guard let short = UInt64(exactly: attoseconds >> 9) else { return Int64(clamping: attoseconds / 1_000_000_000) }
         return Int64(short / 1_953_125)
     }
 
     /// As the standard library's, which takes any kind of integer and is not specialised.
-    @inlinable public static func * (duration: Duration, factor: Int) -> Duration {
+    @inlinable package static func * (duration: Duration, factor: Int) -> Duration {
         Duration(attoseconds: duration.attoseconds * Int128(factor))
     }
 
     /// See `*`.
-    @inlinable public static func / (duration: Duration, divisor: Int) -> Duration {
+    @inlinable package static func / (duration: Duration, divisor: Int) -> Duration {
         Duration(attoseconds: duration.attoseconds / Int128(divisor))
     }
 
     /// The duration in whole milliseconds, cut towards zero.
-    @inlinable public var wholeMilliseconds: Int64 { wholeNanoseconds / 1_000_000 }
+    @inlinable package var wholeMilliseconds: Int64 { wholeNanoseconds / 1_000_000 }
 }
 
 extension Instant {

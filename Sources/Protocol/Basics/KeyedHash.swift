@@ -3,27 +3,27 @@
 /// Brokers choose their own names, so an unkeyed hash could be attacked with names that collide; without the key nobody
 /// can tell two names apart by their hash. Not a general cryptographic hash: results are 64 bits.
 /// Source: Aumasson and Bernstein, "SipHash: a fast short-input PRF", INDOCRYPT 2012.
-public struct KeyedHash: Hashable, Sendable {
+package struct KeyedHash: Hashable, Sendable {
     private let low: UInt64
     private let high: UInt64
 
     /// Bytes in a key.
-    public static let keyBytes = 16
+    package static let keyBytes = 16
 
     /// A hash under the key whose first eight bytes, little-endian, are `low` and whose last eight are `high`.
-    public init(low: UInt64, high: UInt64) {
+    package init(low: UInt64, high: UInt64) {
         self.low = low
         self.high = high
     }
 
     /// A hash under the first 16 bytes of key material; nil unless there are exactly 16.
-    public init?(key: [UInt8]) {
+    package init?(key: [UInt8]) {
         guard key.count == KeyedHash.keyBytes else { return nil }
         (low, high) = key.withUnsafeBytes { (littleEndianWord($0, at: 0), littleEndianWord($0, at: 8)) }
     }
 
     /// The hash of a run of bytes, of any length.
-    public func hash(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
+    package func hash(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
         var state = SipState(low: low, high: high)
         let whole = bytes.count & ~7
         for offset in stride(from: 0, to: whole, by: 8) { state.compress(littleEndianWord(bytes, at: offset)) }
@@ -34,10 +34,10 @@ public struct KeyedHash: Hashable, Sendable {
     }
 
     /// The hash of an array's bytes.
-    public func hash(_ bytes: [UInt8]) -> UInt64 { bytes.withUnsafeBytes { hash($0) } }
+    package func hash(_ bytes: [UInt8]) -> UInt64 { bytes.withUnsafeBytes { hash($0) } }
 
     /// The hash of one word, as if of its eight little-endian bytes.
-    public func hash(_ word: UInt64) -> UInt64 {
+    package func hash(_ word: UInt64) -> UInt64 {
         var state = SipState(low: low, high: high)
         state.compress(word)
         state.compress(8 << 56)
@@ -47,11 +47,11 @@ public struct KeyedHash: Hashable, Sendable {
 
 extension KeyedHash: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
     /// Never shows the key.
-    public var description: String { "KeyedHash(key hidden)" }
+    package var description: String { "KeyedHash(key hidden)" }
     /// Never shows the key.
-    public var debugDescription: String { description }
+    package var debugDescription: String { description }
     /// Never shows the key, not even to `dump`.
-    public var customMirror: Mirror { Mirror(self, children: [:]) }
+    package var customMirror: Mirror { Mirror(self, children: [:]) }
 }
 
 /// The four words of SipHash's state.

@@ -1,15 +1,15 @@
 /// What a peer told of a replica that a node does not hear itself, to be served until its evidence runs out.
-public struct LearnedReplica: Hashable, Sendable {
+package struct LearnedReplica: Hashable, Sendable {
     /// What the replica registered at the peer. `residueCount` is not looked at.
-    public var summary: RegistrationSummary
+    package var summary: RegistrationSummary
     /// The node that told it.
-    public var origin: String
+    package var origin: String
     /// Who told `origin`; nil when it heard the replica itself.
-    public var originSource: String?
+    package var originSource: String?
     /// Whether nothing but one report from before the first contact with the peer's clock speaks for it (warm-up).
-    public var isProvisional: Bool
+    package var isProvisional: Bool
     /// The last instant at which it may be served without further evidence.
-    public var usableUntil: Instant
+    package var usableUntil: Instant
     /// Where the witness probes it; nil if the witness has no target.
     package var probeTarget: ProbeEndpoint?
     /// The first-hand and learned entries that the tables remove in the step that adds this one. It may name the same identity.
@@ -26,7 +26,7 @@ public struct LearnedReplica: Hashable, Sendable {
     package var orderedTopics: OrderedTopics?
 
     /// Puts the parts together.
-    public init(
+    package init(
         summary: RegistrationSummary, origin: String, originSource: String? = nil, isProvisional: Bool,
         usableUntil: Instant
     ) {

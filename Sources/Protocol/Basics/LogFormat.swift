@@ -1,5 +1,5 @@
 /// How one line of a log looks. Metadata comes sorted by key.
-public enum LogFormat: String, CaseIterable, Hashable, Sendable {
+package enum LogFormat: String, CaseIterable, Hashable, Sendable {
     /// For people: `2026-11-24T20:54:19.123Z info ns-1 broker registered broker=broker-a id=0`
     case text
     /// For collectors: `{"time":"…","level":"info","node":"ns-1","message":"…","broker":"broker-a","id":"0"}`
@@ -10,7 +10,7 @@ public enum LogFormat: String, CaseIterable, Hashable, Sendable {
     /// - Parameters:
     ///   - node: who says it.
     ///   - time: as it shall be printed.
-    public func line(_ event: LogEvent, node: String, time: String) -> String {
+    package func line(_ event: LogEvent, node: String, time: String) -> String {
         let metadata = event.metadata.sorted { $0.key < $1.key }
         var line: String
         switch self {
@@ -71,7 +71,7 @@ extension Logger {
     ///   - node: who says it.
     ///   - timestamp: the current time as it shall be printed.
     ///   - write: takes a whole line with its line feed.
-    public init(
+    package init(
         node: String, format: LogFormat, logLevel: LogLevel, timestamp: @escaping @Sendable () -> String,
         write: @escaping @Sendable (String) -> Void
     ) {

@@ -1,11 +1,11 @@
 // What a program has to say about itself, and who hears it. How a line looks is the sink's business: LogFormat.swift.
 
 /// How much a message matters, from least to most.
-public enum LogLevel: String, CaseIterable, Comparable, Sendable {
+package enum LogLevel: String, CaseIterable, Comparable, Sendable {
     case trace, debug, info, notice, warning, error, critical
 
     /// Whether the first matters less.
-    public static func < (left: LogLevel, right: LogLevel) -> Bool { left.order < right.order }
+    package static func < (left: LogLevel, right: LogLevel) -> Bool { left.order < right.order }
 
     private var order: Int {
         switch self {
@@ -21,21 +21,21 @@ public enum LogLevel: String, CaseIterable, Comparable, Sendable {
 }
 
 /// One message with what belongs to it.
-public struct LogEvent: Hashable, Sendable {
+package struct LogEvent: Hashable, Sendable {
     /// How much it matters.
-    public var level: LogLevel
+    package var level: LogLevel
     /// For people.
-    public var message: String
+    package var message: String
     /// For machines: what it is about, by key.
-    public var metadata: [String: String]
+    package var metadata: [String: String]
 
     /// One message.
-    public init(level: LogLevel, message: String, metadata: [String: String] = [:]) {
+    package init(level: LogLevel, message: String, metadata: [String: String] = [:]) {
         (self.level, self.message, self.metadata) = (level, message, metadata)
     }
 
     /// That lines before it are missing, for there was nobody to take them.
-    public static func linesLost(_ count: Int) -> LogEvent {
+    package static func linesLost(_ count: Int) -> LogEvent {
         LogEvent(
             level: .warning,
             message: "log lines were dropped because the output was not being read or the disk was full",
@@ -44,25 +44,25 @@ public struct LogEvent: Hashable, Sendable {
 }
 
 /// Hands messages that matter enough to a sink: a file, a screen, the log of whoever embeds a node.
-public struct Logger: Sendable {
+package struct Logger: Sendable {
     /// What belongs to a message, by key.
-    public typealias Metadata = [String: String]
+    package typealias Metadata = [String: String]
 
     /// Messages below it are neither made nor handed on.
-    public var logLevel: LogLevel
+    package var logLevel: LogLevel
     private let sink: @Sendable (LogEvent) -> Void
 
     /// - Parameter sink: hears each message on the thread that logs it, before the call returns.
-    public init(logLevel: LogLevel = .info, sink: @escaping @Sendable (LogEvent) -> Void) {
+    package init(logLevel: LogLevel = .info, sink: @escaping @Sendable (LogEvent) -> Void) {
         self.logLevel = logLevel
         self.sink = sink
     }
 
     /// Nobody listens.
-    public static let silent = Logger(logLevel: .critical) { _ in }
+    package static let silent = Logger(logLevel: .critical) { _ in }
 
     /// Hands a message on, if it matters enough.
-    public func log(
+    package func log(
         level: LogLevel, _ message: @autoclosure () -> String, metadata: @autoclosure () -> Metadata = [:]
     ) {
         guard level >= logLevel else { return }
@@ -70,22 +70,22 @@ public struct Logger: Sendable {
     }
 
     /// The ordinary life of the program.
-    public func info(_ message: @autoclosure () -> String, metadata: @autoclosure () -> Metadata = [:]) {
+    package func info(_ message: @autoclosure () -> String, metadata: @autoclosure () -> Metadata = [:]) {
         log(level: .info, message(), metadata: metadata())
     }
 
     /// What an operator did, or wants to find later.
-    public func notice(_ message: @autoclosure () -> String, metadata: @autoclosure () -> Metadata = [:]) {
+    package func notice(_ message: @autoclosure () -> String, metadata: @autoclosure () -> Metadata = [:]) {
         log(level: .notice, message(), metadata: metadata())
     }
 
     /// Somebody should look.
-    public func warning(_ message: @autoclosure () -> String, metadata: @autoclosure () -> Metadata = [:]) {
+    package func warning(_ message: @autoclosure () -> String, metadata: @autoclosure () -> Metadata = [:]) {
         log(level: .warning, message(), metadata: metadata())
     }
 
     /// Something failed.
-    public func error(_ message: @autoclosure () -> String, metadata: @autoclosure () -> Metadata = [:]) {
+    package func error(_ message: @autoclosure () -> String, metadata: @autoclosure () -> Metadata = [:]) {
         log(level: .error, message(), metadata: metadata())
     }
 }

@@ -1,6 +1,6 @@
 /// The candidate that `word` was probably meant to be; nil when none is near. The first of equally near ones wins, and a name
 /// that was only begun is as near as one with a slip.
-public func nearestName(to word: String, among candidates: [String]) -> String? {
+package func nearestName(to word: String, among candidates: [String]) -> String? {
     guard word.utf8.count <= 64 else { return nil }
     let folded = Array(word.lowercased().utf8)
     var best: (name: String, distance: Int)?
@@ -16,7 +16,7 @@ public func nearestName(to word: String, among candidates: [String]) -> String? 
 
 /// Whether `word` is `name` but for one slip: letters in another case, or up to two neighbours that are wrong, missing or too
 /// many. Much stricter than `nearestName`, for names that may well be meant as they are.
-public func isSlip(_ word: String, of name: String) -> Bool {
+package func isSlip(_ word: String, of name: String) -> Bool {
     let (word, name) = (Array(word.lowercased().utf8), Array(name.lowercased().utf8))
     let same = zip(word, name).prefix { $0 == $1 }.count
     let rest = (word.dropFirst(same), name.dropFirst(same))

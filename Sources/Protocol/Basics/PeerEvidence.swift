@@ -1,5 +1,5 @@
 /// Why a node wants a broker to be asked now.
-public enum Doubt: UInt8, Hashable, Sendable, CaseIterable {
+package enum Doubt: UInt8, Hashable, Sendable, CaseIterable {
     /// The node still waits for an answer after an earlier doubt. This is no evidence against the broker.
     case unresolved = 0
     /// A connection to the broker closed.
@@ -9,7 +9,7 @@ public enum Doubt: UInt8, Hashable, Sendable, CaseIterable {
 }
 
 /// What gossip brings the failure detector about one broker. Instants are on this node's clock, and never too new.
-public enum PeerEvidence: Hashable, Sendable {
+package enum PeerEvidence: Hashable, Sendable {
     /// The newest heartbeat that enough peers have received; nil for none. It replaces the previous one, even a newer one.
     case heartbeat(Instant?)
     /// The last heartbeat or answer at one peer, and the last answer at the listen port if that peer probes it.
@@ -19,7 +19,7 @@ public enum PeerEvidence: Hashable, Sendable {
 }
 
 /// What is silent about an unreachable broker. The names are values in JSON.
-public enum AsideReason: UInt8, Hashable, Sendable, CaseIterable {
+package enum AsideReason: UInt8, Hashable, Sendable, CaseIterable {
     /// Its host does not accept connections.
     case machineSilent
     /// Its host accepts connections, but the process does not answer.

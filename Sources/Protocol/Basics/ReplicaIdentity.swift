@@ -22,10 +22,10 @@ public struct ReplicaIdentity: Hashable, Sendable {
 }
 
 /// The number of a replica's live entry in one node's tables; reused after the entry is gone, and never seen outside the node.
-public struct ReplicaToken: Hashable, Sendable {
+package struct ReplicaToken: Hashable, Sendable {
     /// Dense, starting at 0.
-    public var number: UInt32
+    package var number: UInt32
 
     /// Wraps a number.
-    @inlinable public init(number: UInt32) { self.number = number }
+    @inlinable package init(number: UInt32) { self.number = number }
 }

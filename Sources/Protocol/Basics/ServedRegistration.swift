@@ -1,15 +1,15 @@
 /// A replica that a node serves, heard or learned, as it is handed to a node that starts.
-public struct ServedRegistration: Hashable, Sendable {
+package struct ServedRegistration: Hashable, Sendable {
     /// Its place among all that are served: first those heard, by their tokens, then those learned.
-    public var number: UInt64
+    package var number: UInt64
     /// Of one that the node hears itself; nil for a learned one.
-    public var token: ReplicaToken?
+    package var token: ReplicaToken?
     /// What it registered, with the topics that were registered one by one.
-    public var summary: RegistrationSummary
+    package var summary: RegistrationSummary
     /// At least the bytes of its image.
-    public var imageBytes: Int
+    package var imageBytes: Int
     /// Its topics are entering the tables right now: what the image has is not all.
-    public var isUnderWay: Bool
+    package var isUnderWay: Bool
     /// Since when it has been asked in vain; nil if it answers, or is not probed.
     package var silentSince: Instant?
     /// Nil if they are not known, or too many.
@@ -18,7 +18,7 @@ public struct ServedRegistration: Hashable, Sendable {
     package var isWiped = false
 
     /// Puts the parts together.
-    public init(
+    package init(
         number: UInt64, token: ReplicaToken? = nil, summary: RegistrationSummary, imageBytes: Int,
         isUnderWay: Bool = false
     ) {

@@ -1,7 +1,7 @@
 /// What the help says of an argument. A string is enough.
-public struct ArgumentHelp: ExpressibleByStringInterpolation, Sendable {
+package struct ArgumentHelp: ExpressibleByStringInterpolation, Sendable {
     /// Whether the help lists an argument.
-    public enum Visibility: Sendable {
+    package enum Visibility: Sendable {
         case `default`
         /// Only `--help-hidden` does.
         case hidden
@@ -16,7 +16,7 @@ public struct ArgumentHelp: ExpressibleByStringInterpolation, Sendable {
     ///   - abstract: one sentence.
     ///   - discussion: what else is to be known, in a paragraph of its own.
     ///   - valueName: what stands for the value, as in `--bind <host>`; the argument's name when left out.
-    public init(
+    package init(
         _ abstract: String = "", discussion: String = "", valueName: String? = nil, visibility: Visibility = .default
     ) {
         (self.abstract, self.discussion, self.valueName) = (abstract, discussion, valueName)
@@ -24,14 +24,14 @@ public struct ArgumentHelp: ExpressibleByStringInterpolation, Sendable {
     }
 
     /// One sentence.
-    public init(stringLiteral abstract: String) { self.init(abstract) }
+    package init(stringLiteral abstract: String) { self.init(abstract) }
 
     /// For what people need not know.
-    public static let hidden = ArgumentHelp(visibility: .hidden)
+    package static let hidden = ArgumentHelp(visibility: .hidden)
 }
 
 /// What a shell offers as a value.
-public enum CompletionKind: Hashable, Sendable {
+package enum CompletionKind: Hashable, Sendable {
     /// The words that a type lists, if it does.
     case `default`
     /// These words.
@@ -43,23 +43,23 @@ public enum CompletionKind: Hashable, Sendable {
 }
 
 /// Under which names an option is known; an array of them is several.
-public struct NameSpecification: ExpressibleByArrayLiteral, Sendable {
+package struct NameSpecification: ExpressibleByArrayLiteral, Sendable {
     /// By the name of the property.
     let names: @Sendable (String) -> [ArgumentInfo.Name]
 
     /// The property's name: `--all-nodes` for `allNodes`.
-    public static let long = NameSpecification { [.init(kind: .long, name: $0.dashed)] }
+    package static let long = NameSpecification { [.init(kind: .long, name: $0.dashed)] }
 
     /// Two dashes and this word.
-    public static func customLong(_ name: String) -> Self { Self { _ in [.init(kind: .long, name: name)] } }
+    package static func customLong(_ name: String) -> Self { Self { _ in [.init(kind: .long, name: name)] } }
 
     /// One dash and this letter.
-    public static func customShort(_ name: Character) -> Self { Self { _ in [.init(kind: .short, name: "\(name)")] } }
+    package static func customShort(_ name: Character) -> Self { Self { _ in [.init(kind: .short, name: "\(name)")] } }
 
     private init(names: @escaping @Sendable (String) -> [ArgumentInfo.Name]) { self.names = names }
 
     /// Several names.
-    public init(arrayLiteral all: Self...) { names = { property in all.flatMap { $0.names(property) } } }
+    package init(arrayLiteral all: Self...) { names = { property in all.flatMap { $0.names(property) } } }
 }
 
 extension String {

@@ -1,7 +1,7 @@
 import Basics
 
 /// What a command line asks for.
-public enum CommandRequest {
+package enum CommandRequest {
     /// To run this command. What it finds wrong itself is to be shown through `complain`.
     case run(any ParsableCommand, complain: (ValidationError) -> String)
     /// To print this text and end well.
@@ -16,7 +16,7 @@ extension ParsableCommand {
     /// - Parameters:
     ///   - words: without the program's name.
     ///   - columns: the width of the terminal, for texts.
-    public static func request(_ words: [String], columns: Int = 80) -> CommandRequest {
+    package static func request(_ words: [String], columns: Int = 80) -> CommandRequest {
         var named = CommandPath(types: [self])
         // The last word of a question for completions is not complete yet.
         var complete = words.first == Shell.question ? words.dropFirst().dropLast() : words[...]

@@ -2,17 +2,17 @@
 // value that it only sees in a mirror; a copy that is changed gets a reference of its own.
 
 /// A name with a value behind it: `--count 5`, `--count=5`, `-c 5`.
-@propertyWrapper public struct Option<Value: ArgumentValue>: SingleDeclaration {
+@propertyWrapper package struct Option<Value: ArgumentValue>: SingleDeclaration {
     var given: Given<Value>
 
     /// What the words say, or the default.
-    public var wrappedValue: Value {
+    package var wrappedValue: Value {
         get { given.value }
         set { given = Given(newValue, given.describe) }
     }
 
     /// An option with a default.
-    public init(
+    package init(
         wrappedValue: Value, name: NameSpecification = .long, parsing: ParsingStrategy = .singleValue,
         help: ArgumentHelp = "", completion: CompletionKind = .default
     ) {
@@ -21,7 +21,7 @@
     }
 
     /// An option without: it must be given, unless its type is optional.
-    public init(
+    package init(
         name: NameSpecification = .long, parsing: ParsingStrategy = .singleValue, help: ArgumentHelp = "",
         completion: CompletionKind = .default
     ) {
@@ -34,7 +34,7 @@
 }
 
 /// How many words one mention of an option takes.
-public enum ParsingStrategy: String, Encodable, Sendable {
+package enum ParsingStrategy: String, Encodable, Sendable {
     /// One.
     case singleValue = "default"
     /// All up to the next word with a dash, at least one.
@@ -43,46 +43,46 @@ public enum ParsingStrategy: String, Encodable, Sendable {
     case list
 
     /// Descriptions of commands show a list as the single word that it is.
-    public func encode(to encoder: any Encoder) throws {
+    package func encode(to encoder: any Encoder) throws {
         var container = encoder.singleValueContainer()
         try container.encode((self == .list ? .singleValue : self).rawValue)
     }
 }
 
 /// A word without a name, told by its place.
-@propertyWrapper public struct Argument<Value: ArgumentValue>: SingleDeclaration {
+@propertyWrapper package struct Argument<Value: ArgumentValue>: SingleDeclaration {
     var given: Given<Value>
 
     /// What the words say, or the default.
-    public var wrappedValue: Value {
+    package var wrappedValue: Value {
         get { given.value }
         set { given = Given(newValue, given.describe) }
     }
 
     /// An argument with a default.
-    public init(wrappedValue: Value, help: ArgumentHelp = "", completion: CompletionKind = .default) {
+    package init(wrappedValue: Value, help: ArgumentHelp = "", completion: CompletionKind = .default) {
         self.init(help: help, completion: completion)
         self.wrappedValue = wrappedValue
     }
 
     /// An argument without: it must be given, unless its type is optional.
-    public init(help: ArgumentHelp = "", completion: CompletionKind = .default) {
+    package init(help: ArgumentHelp = "", completion: CompletionKind = .default) {
         given = Given(nil) { ArgumentInfo(.positional, [], $0, help, completion) }
     }
 }
 
 /// A name alone, which is there or not: `--json`.
-@propertyWrapper public struct Flag: SingleDeclaration {
+@propertyWrapper package struct Flag: SingleDeclaration {
     var given: Given<Bool>
 
     /// Whether it is there.
-    public var wrappedValue: Bool {
+    package var wrappedValue: Bool {
         get { given.value }
         set { given = Given(newValue, given.describe) }
     }
 
     /// A flag that is not there by default.
-    public init(wrappedValue: Bool, name: NameSpecification = .long, help: ArgumentHelp = "") {
+    package init(wrappedValue: Bool, name: NameSpecification = .long, help: ArgumentHelp = "") {
         given = Given(wrappedValue) { ArgumentInfo(.flag, name.names($0), $0, help, .default) }
     }
 }
@@ -90,13 +90,13 @@ public enum ParsingStrategy: String, Encodable, Sendable {
 extension Bool: ExpressibleByArgument {}
 
 /// Arguments that several commands share.
-@propertyWrapper public struct OptionGroup<Value: ParsableArguments>: Declaration {
+@propertyWrapper package struct OptionGroup<Value: ParsableArguments>: Declaration {
     /// The group.
-    public var wrappedValue = Value()
+    package var wrappedValue = Value()
     private let title: String?
 
     /// - Parameter title: under which the help lists them.
-    public init(title: String? = nil) { self.title = title }
+    package init(title: String? = nil) { self.title = title }
 
     func declared(as property: String) -> [DeclaredArgument] {
         wrappedValue.declaredArguments.map { declared in

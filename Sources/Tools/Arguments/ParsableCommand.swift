@@ -9,7 +9,7 @@
 // Program.swift           main: the only file that prints and exits
 
 /// Arguments that belong together: a struct whose properties declare them.
-public protocol ParsableArguments: SendableMetatype {
+package protocol ParsableArguments: SendableMetatype {
     /// Every argument at its default.
     init()
     /// Throws a `ValidationError` when values do not go together.
@@ -18,11 +18,11 @@ public protocol ParsableArguments: SendableMetatype {
 
 extension ParsableArguments {
     /// All is well.
-    public func validate() throws {}
+    package func validate() throws {}
 }
 
 /// A command: what it is called, what it takes and what it does.
-public protocol ParsableCommand: ParsableArguments {
+package protocol ParsableCommand: ParsableArguments {
     /// Name, help and subcommands.
     static var configuration: CommandConfiguration { get }
     /// Does the work. Throws an `ExitCode` to end with, or a `ValidationError` for wrong usage.
@@ -31,9 +31,9 @@ public protocol ParsableCommand: ParsableArguments {
 
 extension ParsableCommand {
     /// The type's name, and nothing to say.
-    public static var configuration: CommandConfiguration { CommandConfiguration() }
+    package static var configuration: CommandConfiguration { CommandConfiguration() }
     /// Of a command with subcommands, which is never run itself.
-    public mutating func run() throws { preconditionFailure("\(Self.self) has neither run() nor subcommands") }
+    package mutating func run() throws { preconditionFailure("\(Self.self) has neither run() nor subcommands") }
 
     static var name: String { configuration.commandName ?? "\(Self.self)".dashed }
 }
@@ -42,29 +42,29 @@ extension ParsableCommand {
 ///
 /// Only its name and its abstract are used here. The other program reads its arguments, and prints its help and its completions.
 /// That program also prints the description of a command that has an external subcommand, so it must know those commands too.
-public protocol ExternalCommand: ParsableCommand {}
+package protocol ExternalCommand: ParsableCommand {}
 
 /// What a command says of itself.
-public struct CommandConfiguration: Sendable {
+package struct CommandConfiguration: Sendable {
     /// The word that calls it; the type's name when left out.
-    public var commandName: String?
+    package var commandName: String?
     /// One sentence.
-    public var abstract: String
+    package var abstract: String
     /// What else is to be known. Lines with blanks in front stay as they are.
-    public var discussion: String
+    package var discussion: String
     /// Of a program: what `--version` prints; without it there is no such flag.
-    public var version: String
+    package var version: String
     /// Its commands, including those of `groupedSubcommands`, in the order of the help.
-    public var subcommands: [any ParsableCommand.Type]
+    package var subcommands: [any ParsableCommand.Type]
     /// The commands that the help lists under headings.
-    public let groupedSubcommands: [CommandGroup]
+    package let groupedSubcommands: [CommandGroup]
     /// The one that is meant when none is named.
-    public var defaultSubcommand: (any ParsableCommand.Type)?
+    package var defaultSubcommand: (any ParsableCommand.Type)?
     /// What other programs call what a subcommand does, and how that is called here: for who types such a word.
-    public var otherWords: [String: String]
+    package var otherWords: [String: String]
 
     /// Says all that there is.
-    public init(
+    package init(
         commandName: String? = nil, abstract: String = "", discussion: String = "", version: String = "",
         subcommands: [any ParsableCommand.Type] = [], groupedSubcommands: [CommandGroup] = [],
         defaultSubcommand: (any ParsableCommand.Type)? = nil, otherWords: [String: String] = [:]
@@ -77,39 +77,39 @@ public struct CommandConfiguration: Sendable {
 }
 
 /// Subcommands that the help lists under one heading.
-public struct CommandGroup: Sendable {
+package struct CommandGroup: Sendable {
     /// The heading. It must begin with a capital letter, so that scripts do not mistake it for a subcommand.
-    public var name: String
+    package var name: String
     /// The commands under the heading.
-    public var subcommands: [any ParsableCommand.Type]
+    package var subcommands: [any ParsableCommand.Type]
 
     /// Creates a group.
-    public init(name: String, subcommands: [any ParsableCommand.Type]) {
+    package init(name: String, subcommands: [any ParsableCommand.Type]) {
         (self.name, self.subcommands) = (name, subcommands)
     }
 }
 
 /// Wrong usage, in words for the user.
-public struct ValidationError: Error, CustomStringConvertible {
+package struct ValidationError: Error, CustomStringConvertible {
     /// One sentence.
-    public var description: String
+    package var description: String
     /// What the help says of it helps.
     var argument: ArgumentInfo?
 
     /// Says what is wrong.
-    public init(_ message: String) { description = message }
+    package init(_ message: String) { description = message }
 
     init(_ message: String, about argument: ArgumentInfo) { (description, self.argument) = (message, argument) }
 }
 
 /// How a program ends; thrown by a command that has said all there is to say.
-public struct ExitCode: Error, Hashable, Sendable {
+package struct ExitCode: Error, Hashable, Sendable {
     /// What the shell sees.
-    public var rawValue: Int32
+    package var rawValue: Int32
 
     /// Any status.
-    public init(_ rawValue: Int32) { self.rawValue = rawValue }
+    package init(_ rawValue: Int32) { self.rawValue = rawValue }
 
     /// Wrong usage: `EX_USAGE` of sysexits.h.
-    public static let validationFailure = ExitCode(64)
+    package static let validationFailure = ExitCode(64)
 }

@@ -4,22 +4,22 @@ import Glibc
 /// The words this program was started with, its own name first.
 ///
 /// Unlike `CommandLine.arguments` they are there where /proc is not, and where a preloaded library sets environment variables.
-public let programWords: [String] = (0..<Int(command_line_count())).compactMap { index in
+package let programWords: [String] = (0..<Int(command_line_count())).compactMap { index in
     command_line_words()[index].map { String(cString: $0) }
 }
 
 /// Ends the program with status 0 after so many seconds, should it still run then: when all is done but a write to a disk that
 /// does not answer.
-public func endProgram(atTheLatestIn seconds: UInt32) { end_at_the_latest_in(seconds) }
+package func endProgram(atTheLatestIn seconds: UInt32) { end_at_the_latest_in(seconds) }
 
 extension ParsableCommand {
     /// Runs the program.
-    public static func main() { main(wrongUsage: .validationFailure) }
+    package static func main() { main(wrongUsage: .validationFailure) }
 
     /// Runs the program.
     ///
     /// - Parameter wrongUsage: how it ends when the command line makes no sense.
-    public static func main(wrongUsage: ExitCode) -> Never {
+    package static func main(wrongUsage: ExitCode) -> Never {
         crash_report_start(configuration.version.isEmpty ? programWords.first ?? "" : configuration.version)
         // Under `ulimit -f` a write that does not fit then fails, as on a full disk.
         signal(SIGXFSZ, SIG_IGN)
@@ -67,4 +67,4 @@ extension ParsableCommand {
 package let softwareVersion = "hearsay 0.10.0"
 
 /// The commit that the program was built from, with `-dirty` if files differed from it; `unknown` unless `make` optimised it.
-public let programCommit = String(cString: program_commit())
+package let programCommit = String(cString: program_commit())

@@ -5,7 +5,7 @@ import Glibc
 ///
 /// A command that answers one question waits for its reader, as everybody expects who pipes it into a pager. A program that serves
 /// others must not: its reader may stop reading, and its log's disk may hang.
-public enum ProgramOutput {
+package enum ProgramOutput {
     /// Milliseconds that an ending program gives its last lines: below what supervisors wait before they kill.
     private static let patience: Int32 = 2_000
 
@@ -16,7 +16,7 @@ public enum ProgramOutput {
     /// told of before the next one that does. Ending, the program waits a little for the rest. May be called again, with other words.
     ///
     /// - Parameter lost: a whole line that says how many lines are missing.
-    public static func neverWait(
+    package static func neverWait(
         lost: @escaping @Sendable (Int) -> String = {
             "\($0) lines were dropped because the output was not being read\n"
         }
@@ -29,7 +29,7 @@ public enum ProgramOutput {
     }
 
     /// Writes text, which is whole lines but on a terminal.
-    public static func write(_ text: String, to descriptor: Int32) {
+    package static func write(_ text: String, to descriptor: Int32) {
         guard lostNotice != nil else {
             var text = text
             return text.withUTF8 { bytes in
@@ -45,7 +45,7 @@ public enum ProgramOutput {
     package static var isWhole: Bool { lines_output_is_whole() }
 
     /// Whether something said before has not been taken yet.
-    public static var isWaiting: Bool { lines_are_waiting() }
+    package static var isWaiting: Bool { lines_are_waiting() }
 
     private static func tellLost(to descriptor: Int32) {
         let lost = lines_lost()

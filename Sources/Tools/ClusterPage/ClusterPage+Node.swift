@@ -2,7 +2,7 @@ import NameServerNode
 
 extension ClusterPage: NodePage {
     /// The page that a node shows of its cluster, for `HTTPOptions.page`.
-    public convenience init(of node: NodePageSite) {
+    package convenience init(of node: NodePageSite) {
         var site = PageSite(cluster: node.cluster, server: node.node, nodes: node.nodes)
         site.dialling = node.dialling
         site.sign = node.sign

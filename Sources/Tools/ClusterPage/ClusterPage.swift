@@ -15,7 +15,7 @@ import Platform
 import Remoting
 
 /// Serves the page of a cluster: `/` and everything below `/page`.
-public final class ClusterPage {
+package final class ClusterPage {
     private let platform: any Platform
     private let site: PageSite
     private var control: PageControl?
@@ -27,7 +27,7 @@ public final class ClusterPage {
     }
 
     /// - Parameter switches: what the page may switch; nil for nothing.
-    public init(platform: any Platform, site: PageSite, switches: (any PageSwitches)? = nil) {
+    package init(platform: any Platform, site: PageSite, switches: (any PageSwitches)? = nil) {
         self.platform = platform
         self.site = site
         control = switches.map { switches in
@@ -37,10 +37,10 @@ public final class ClusterPage {
     }
 
     /// Whether a request is for the page.
-    public static func serves(_ request: HTTPRequest) -> Bool { request.path.isEmpty || request.path.first == "page" }
+    package static func serves(_ request: HTTPRequest) -> Bool { request.path.isEmpty || request.path.first == "page" }
 
     /// Answers a request that `serves` says yes to.
-    public func respond(to request: HTTPRequest, _ reply: HTTPReply) {
+    package func respond(to request: HTTPRequest, _ reply: HTTPReply) {
         if request.isPost {
             guard let control, request.path == ["page", "switch"] else {
                 return reply.send(
@@ -107,7 +107,7 @@ public final class ClusterPage {
     }
 
     /// Ends all streams.
-    public func stop() {
+    package func stop() {
         watch.stop()
         questions.close()
     }

@@ -1,7 +1,7 @@
 import Basics
 
 /// Something that a page can switch: a link, or a process.
-public enum PageSwitch: Hashable, Sendable {
+package enum PageSwitch: Hashable, Sendable {
     /// Nothing that one party sends reaches the other any more.
     case cut(from: String, to: String)
     /// It does again.
@@ -22,7 +22,7 @@ public enum PageSwitch: Hashable, Sendable {
 
 extension PageSwitch: CustomStringConvertible {
     /// What was done, as an event.
-    public var description: String {
+    package var description: String {
         switch self {
         case .cut(let from, let to): "fault injection: cut the link \(from) → \(to)"
         case .heal(let from, let to): "fault injection: restored the link \(from) → \(to)"
@@ -51,11 +51,11 @@ extension PageSwitch: CustomStringConvertible {
 }
 
 /// How everything that can be switched is.
-public struct SwitchPositions: Hashable, Sendable {
+package struct SwitchPositions: Hashable, Sendable {
     /// One process.
-    public struct Party: Hashable, Sendable {
+    package struct Party: Hashable, Sendable {
         /// `up`, `paused` or `down`.
-        public enum State: String, Sendable {
+        package enum State: String, Sendable {
             /// It runs.
             case up
             /// It stands still.
@@ -65,44 +65,44 @@ public struct SwitchPositions: Hashable, Sendable {
         }
 
         /// A node's name, or a broker's and its id: `broker-a:0`.
-        public var name: String
+        package var name: String
         /// Whether it is a NameServer.
-        public var isNode: Bool
+        package var isNode: Bool
         /// Whether it runs.
-        public var state: State
+        package var state: State
 
         /// Puts the parts together.
-        public init(name: String, isNode: Bool, state: State) {
+        package init(name: String, isNode: Bool, state: State) {
             (self.name, self.isNode, self.state) = (name, isNode, state)
         }
     }
 
     /// One direction between two parties.
-    public struct Link: Hashable, Sendable {
+    package struct Link: Hashable, Sendable {
         /// Who sends.
-        public var from: String
+        package var from: String
         /// Who is to receive.
-        public var to: String
+        package var to: String
 
         /// One direction.
-        public init(from: String, to: String) { (self.from, self.to) = (from, to) }
+        package init(from: String, to: String) { (self.from, self.to) = (from, to) }
     }
 
     /// Nodes first, in configured order.
-    public var parties: [Party] = []
+    package var parties: [Party] = []
     /// Every direction that can be cut.
-    public var links: [Link] = []
+    package var links: [Link] = []
     /// Those that are.
-    public var cuts: [Link] = []
+    package var cuts: [Link] = []
     /// nil except in `hearsay demo`.
     package var demo: DemoReport?
 
     /// Nothing to switch.
-    public init() {}
+    package init() {}
 }
 
 /// Carries out what is switched on a page.
-public protocol PageSwitches: AnyObject {
+package protocol PageSwitches: AnyObject {
     /// How everything is.
     var positions: SwitchPositions { get }
     /// To be called whenever that has changed.

@@ -2,9 +2,9 @@ import Glibc
 
 /// The inputs of one target in one file, so that a repository keeps twenty files and not thousands: for each input its
 /// length (4 bytes, big-endian) and its bytes.
-public enum CorpusFile {
+package enum CorpusFile {
     /// The inputs in a file's bytes; what is cut off at its end is left out.
-    public static func inputs(_ bytes: [UInt8]) -> [[UInt8]] {
+    package static func inputs(_ bytes: [UInt8]) -> [[UInt8]] {
         var inputs: [[UInt8]] = []
         var rest = bytes[...]
         while rest.count >= 4 {
@@ -18,7 +18,7 @@ public enum CorpusFile {
     }
 
     /// Writes the inputs of a file into a directory, one file each, as libFuzzer wants them.
-    public static func unpack(_ file: String, into directory: String) -> Bool {
+    package static func unpack(_ file: String, into directory: String) -> Bool {
         guard let bytes = read(file) else { return false }
         for (index, input) in inputs(bytes).enumerated() where !write(input, to: "\(directory)/kept-\(index)") {
             return false
@@ -27,7 +27,7 @@ public enum CorpusFile {
     }
 
     /// Writes all files of a directory into one, the shortest first.
-    public static func pack(_ directory: String, into file: String) -> Bool {
+    package static func pack(_ directory: String, into file: String) -> Bool {
         guard let stream = opendir(directory) else { return false }
         defer { closedir(stream) }
         var inputs: [[UInt8]] = []
@@ -47,7 +47,7 @@ public enum CorpusFile {
     }
 
     /// All bytes of a file, at most 16 MiB; nil when it cannot be read.
-    public static func read(_ path: String) -> [UInt8]? {
+    package static func read(_ path: String) -> [UInt8]? {
         guard let file = fopen(path, "rb") else { return nil }
         defer { fclose(file) }
         return [UInt8](unsafeUninitializedCapacity: 16 << 20) { buffer, count in

@@ -1,7 +1,7 @@
 import Basics
 
 /// Small random damage to an input, the same for the same generator.
-public enum Mutation {
+package enum Mutation {
     /// Texts that decoders treat specially.
     private static let tokens = [
         "\"", "\\", "\\u", "\\uD83D", "{", "}", "[", "]", ",", ":", "null", "true", "-", "1e9", "9223372036854775808",
@@ -9,7 +9,7 @@ public enum Mutation {
     ].map { Array($0.utf8) }
 
     /// Feeds damaged good inputs to targets, in turn.
-    public static func run(_ targets: [FuzzTarget], runs: UInt64, seed: UInt64) {
+    package static func run(_ targets: [FuzzTarget], runs: UInt64, seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         let seeds = targets.map { target in target.seeds() }
         for (target, seeds) in zip(targets, seeds) { seeds.forEach(target.feed) }

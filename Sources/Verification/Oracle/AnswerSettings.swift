@@ -1,28 +1,28 @@
 import Remoting
 
 /// What of a NameServer's configuration changes its answers (protocol.md 5.1), at RocketMQ's defaults.
-public struct AnswerSettings: Hashable, Sendable {
+package struct AnswerSettings: Hashable, Sendable {
     /// Routes name `orderTopicConf`.
-    public var orderMessageEnable = false
+    package var orderMessageEnable = false
     /// Brokers that register are told the namespace `ORDER_TOPIC_CONFIG`.
-    public var returnOrderTopicConfigToBroker = true
+    package var returnOrderTopicConfigToBroker = true
     /// In routes the smallest slave stands in for a missing master.
-    public var supportActingMaster = false
+    package var supportActingMaster = false
     /// 206 is served.
-    public var enableAllTopicList = true
+    package var enableAllTopicList = true
     /// 224, 311, 312 and 313 are served.
-    public var enableTopicList = true
+    package var enableTopicList = true
     /// A registration takes away the topics that it does not name.
-    public var deleteTopicWithBrokerRegistration = false
+    package var deleteTopicWithBrokerRegistration = false
     /// Brokers are told when their group has another smallest id.
-    public var notifyMinBrokerIdChanged = false
+    package var notifyMinBrokerIdChanged = false
     /// Routes are refused at first.
-    public var needWaitForService = false
+    package var needWaitForService = false
     /// For so long, in seconds.
-    public var waitSecondsForService: Int64 = 45
+    package var waitSecondsForService: Int64 = 45
 
     /// The defaults.
-    public init() {}
+    package init() {}
 
     private static let switches: KeyValuePairs<String, any WritableKeyPath<AnswerSettings, Bool> & Sendable> = [
         "orderMessageEnable": \.orderMessageEnable,
@@ -36,7 +36,7 @@ public struct AnswerSettings: Hashable, Sendable {
     ]
 
     /// Takes over what GET_NAMESRV_CONFIG says.
-    public mutating func take(_ body: [UInt8]) {
+    package mutating func take(_ body: [UInt8]) {
         if let text = try? PropertiesText(decoding: body) { take(text) }
     }
 

@@ -1,7 +1,7 @@
 /// Why an answer cannot be right.
-public struct Complaint: Error, Hashable, Sendable, CustomStringConvertible {
+package struct Complaint: Error, Hashable, Sendable, CustomStringConvertible {
     /// In words: what was asked, what was said, and what may be said.
-    public var description: String
+    package var description: String
 
     init(_ description: String) { self.description = description }
 }

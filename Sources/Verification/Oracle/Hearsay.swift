@@ -6,11 +6,11 @@ import Basics
 import Remoting
 
 /// What the brokers of one cluster told any of its nodes.
-public final class Hearsay {
+package final class Hearsay {
     /// True time, as far as anybody can tell; to be set before a node is listened to.
-    public var time = Instant.zero
+    package var time = Instant.zero
     /// From a moment until a node last went on after standing still: so much older may be what they tell (gossip.md 2.7, 2.8).
-    public var standstill: (Instant) -> Duration = { _ in .zero }
+    package var standstill: (Instant) -> Duration = { _ in .zero }
     /// Whether the node that is being judged has the broker at this address only from a handover, and may still keep it (invariant 3).
     package var isProvisional: (_ address: String, _ timeout: Duration) -> Bool = { _, _ in false }
 
@@ -39,7 +39,7 @@ public final class Hearsay {
     private let slack: Duration
 
     /// Of a cluster whose nodes look for silent brokers so often.
-    public init(scan: Duration) { slack = scan + .seconds(1) }
+    package init(scan: Duration) { slack = scan + .seconds(1) }
 
     func note(_ registration: Registration) {
         let (name, place) = (registration.name, registration.place)
@@ -87,7 +87,7 @@ public final class Hearsay {
     // MARK: What may be shown
 
     /// Whether some node heard a broker so recently that others may keep it.
-    public func isAlive(_ broker: SilentBroker) -> Bool {
+    package func isAlive(_ broker: SilentBroker) -> Bool {
         (claims[broker.name] ?? []).contains { claim in
             // A node goes by the timeout that it was told itself.
             var claim = claim
@@ -167,25 +167,25 @@ public final class Hearsay {
 }
 
 /// What one node may do with it at the moment.
-public struct HearsayRules {
+package struct HearsayRules {
     /// What was heard elsewhere.
-    public var hearsay: Hearsay
+    package var hearsay: Hearsay
     /// Whether the node may show brokers that only others heard.
-    public var mayLearn = false
+    package var mayLearn = false
     /// Whether it may still be filling up, and refuse routes.
-    public var mayBeWarming = false
+    package var mayBeWarming = false
     /// `gateUnknownTopics`, at a node that says that it is not ready: it refuses what it would deny.
-    public var mayGate = false
+    package var mayGate = false
     /// The brokers whose permissions an operator had set somewhere while this node could learn them. It may have inherited those.
-    public var inherited: Set<String> = []
+    package var inherited: Set<String> = []
     /// `NameServerModel.pauses`: a heartbeat that waited in a socket is as old as the pause.
-    public var pauses: [ClosedRange<Instant>] = []
+    package var pauses: [ClosedRange<Instant>] = []
 
     /// By default a node may only leave out who is silent.
-    public init(_ hearsay: Hearsay) { self.hearsay = hearsay }
+    package init(_ hearsay: Hearsay) { self.hearsay = hearsay }
 
     /// Call it after every change of `mayLearn`.
-    public mutating func noteWhatMayBeInherited() { if mayLearn { inherited.formUnion(hearsay.administered) } }
+    package mutating func noteWhatMayBeInherited() { if mayLearn { inherited.formUnion(hearsay.administered) } }
 
     /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, after a close, after a
     /// peer's refusal, or after another name has taken its address.

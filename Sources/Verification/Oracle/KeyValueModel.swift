@@ -4,7 +4,7 @@ import Remoting
 ///
 /// A write is in force at some moment between its request and its answer, since it must reach the disk first; one whose connection ends
 /// before the answer may be in force or not.
-public struct KeyValueModel {
+package struct KeyValueModel {
     /// The namespace with the order of topics.
     static let orderNamespace = "ORDER_TOPIC_CONFIG"
 
@@ -40,13 +40,13 @@ public struct KeyValueModel {
 
     private(set) var namespaces: [String: Namespace] = [:]
     /// Nodes copy them from each other: then any value that was ever written somewhere may stand, and any may be missing.
-    public var shared: SharedKeyValues?
+    package var shared: SharedKeyValues?
 
     /// The order of topics as a broker was rightly told it, if nothing was written since.
     var toldOrder: [UInt8]?
 
     /// Nothing was ever written.
-    public init() {}
+    package init() {}
 
     /// The node has copied key-values from its peers.
     package mutating func copied(_ table: [String: [String: String]]) {
@@ -138,14 +138,14 @@ public struct KeyValueModel {
 }
 
 /// Every key-value that was ever written at some node of a cluster whose nodes copy them.
-public final class SharedKeyValues {
+package final class SharedKeyValues {
     private var written: [String: Set<String>] = [:]
 
     /// None yet.
-    public init() {}
+    package init() {}
 
     /// A request has written it, or somebody into a file.
-    public func note(_ name: String, _ key: String, _ value: String?) {
+    package func note(_ name: String, _ key: String, _ value: String?) {
         if let value { written["\(name)\n\(key)", default: []].insert(value) }
     }
 

@@ -9,15 +9,15 @@ import Basics
 import Remoting
 
 /// What one life of one NameServer may know, and whether its answers say so.
-public struct NameServerModel {
+package struct NameServerModel {
     /// What changes its answers; UPDATE_NAMESRV_CONFIG changes it.
-    public internal(set) var settings: AnswerSettings
+    package internal(set) var settings: AnswerSettings
     /// Its key-values.
-    public package(set) var keyValues: KeyValueModel
+    package var keyValues: KeyValueModel
     /// How long after its timeout a silent broker may still be there.
-    public var patience: (SilentBroker) -> Duration = { _ in NameServerModel.expirySlack }
+    package var patience: (SilentBroker) -> Duration = { _ in NameServerModel.expirySlack }
     /// The node's pauses by its own clock, each until it has read what waited in its sockets.
-    public var pauses: [ClosedRange<Instant>] = []
+    package var pauses: [ClosedRange<Instant>] = []
 
     /// Whether the node waits for the brokers that it had before its restart. It then refuses what it would deny, and TBW102.
     package var awaitsBrokers = false
@@ -30,13 +30,13 @@ public struct NameServerModel {
     package var revivalWindow: Duration?
 
     /// What gossip may change in its answers; nil = nothing.
-    public var rules: HearsayRules?
+    package var rules: HearsayRules?
 
     /// What the node has told brokers unasked; nil where nobody listens to that.
-    public var notices: Notices?
+    package var notices: Notices?
 
     /// Within so long an overdue broker is gone (comparison.md).
-    public static let expirySlack = Duration.milliseconds(100)
+    package static let expirySlack = Duration.milliseconds(100)
 
     let startedAt: Instant
     let tables: RegisteredTables
@@ -71,7 +71,7 @@ public struct NameServerModel {
     }
 
     /// A NameServer that has just started, with the key-values that its disk holds.
-    public init(
+    package init(
         settings: AnswerSettings = AnswerSettings(), keyValues: KeyValueModel = KeyValueModel(),
         tables: RegisteredTables = RegisteredTables(), startedAt: Instant
     ) {
@@ -85,7 +85,7 @@ public struct NameServerModel {
     /// Takes in a request with its answer, which is nil where none was wanted.
     ///
     /// - Throws: what is wrong with the answer.
-    public mutating func serve(
+    package mutating func serve(
         _ request: RemotingCommand, answer: RemotingCommand?, on connection: UInt64, at now: Instant,
         _ wallTime: WallTime
     ) throws(Complaint) {
@@ -323,7 +323,7 @@ public struct NameServerModel {
     /// protocol.md 4.6: a connection has ended, and so have the brokers that last registered over it.
     ///
     /// - Parameter grace: how long they may stay because they are probed; nil = they leave at once.
-    public mutating func closed(_ connection: UInt64, at now: Instant, grace: Duration? = nil) {
+    package mutating func closed(_ connection: UInt64, at now: Instant, grace: Duration? = nil) {
         self.now = now
         senders[connection] = nil
         for name in (namesByConnection.removeValue(forKey: connection) ?? []).sorted() {

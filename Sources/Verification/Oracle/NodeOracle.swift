@@ -5,13 +5,13 @@ import Remoting
 ///
 /// Whoever listens tells what the node has taken in and what it has sent, in the order in which that happened. Answers come in the order
 /// of their requests on each connection.
-public final class NodeOracle {
+package final class NodeOracle {
     /// What may stand in the next answer.
-    public var model: NameServerModel
+    package var model: NameServerModel
     /// The first answer that cannot be right.
-    public private(set) var complaint: Complaint?
+    package private(set) var complaint: Complaint?
     /// Answers that were looked at.
-    public private(set) var answers = 0
+    package private(set) var answers = 0
 
     private final class Conversation {
         /// Requests that have not been answered, and oneway ones behind them.
@@ -27,10 +27,10 @@ public final class NodeOracle {
     private var header = CommandHeader()
 
     /// Listens to a node that has just started.
-    public init(_ model: NameServerModel) { self.model = model }
+    package init(_ model: NameServerModel) { self.model = model }
 
     /// The node has taken in bytes; their answers may follow at once, or later.
-    public func received(_ bytes: UnsafeRawBufferPointer, on connection: UInt64) {
+    package func received(_ bytes: UnsafeRawBufferPointer, on connection: UInt64) {
         let conversation = conversation(on: connection)
         conversation.arriving = forEachFrame(bytes, after: conversation.arriving) { command in
             // The node asks brokers, too.
@@ -39,7 +39,7 @@ public final class NodeOracle {
     }
 
     /// The node has sent bytes.
-    public func sent(_ bytes: UnsafeRawBufferPointer, on connection: UInt64, at now: Instant, _ wallTime: WallTime) {
+    package func sent(_ bytes: UnsafeRawBufferPointer, on connection: UInt64, at now: Instant, _ wallTime: WallTime) {
         let conversation = conversation(on: connection)
         conversation.leaving = forEachFrame(bytes, after: conversation.leaving) { command in
             guard command.isResponse else {
@@ -60,10 +60,10 @@ public final class NodeOracle {
     }
 
     /// Whether anything that came over the connection has not been answered.
-    public func hasRequests(on connection: UInt64) -> Bool { conversations[connection]?.requests.isEmpty == false }
+    package func hasRequests(on connection: UInt64) -> Bool { conversations[connection]?.requests.isEmpty == false }
 
     /// The node has done what it can do at once for the bytes that it took in.
-    public func endTurn(on connection: UInt64, at now: Instant, _ wallTime: WallTime) {
+    package func endTurn(on connection: UInt64, at now: Instant, _ wallTime: WallTime) {
         serveOneway(on: connection, at: now, wallTime)
         guard let request = conversations[connection]?.requests.first, conversations[connection]?.isWaiting == false
         else {
@@ -74,7 +74,7 @@ public final class NodeOracle {
     }
 
     /// Somebody has asked and was answered at once.
-    public func hear(
+    package func hear(
         _ request: RemotingCommand, _ answer: RemotingCommand, at now: Instant, _ wallTime: WallTime
     ) {
         var request = request
@@ -84,7 +84,7 @@ public final class NodeOracle {
     }
 
     /// The node has heard that a connection is over; see `NameServerModel.closed`.
-    public func closed(_ connection: UInt64, at now: Instant, _ wallTime: WallTime, grace: Duration?) {
+    package func closed(_ connection: UInt64, at now: Instant, _ wallTime: WallTime, grace: Duration?) {
         if let conversation = conversations.removeValue(forKey: connection) {
             if conversation.isWaiting { model.resume(conversation.requests[0], on: connection, at: now, wallTime) }
             for request in conversation.requests { model.abandon(request, on: connection, at: now, wallTime) }

@@ -1,34 +1,34 @@
 import Basics
 
 /// Measures the highest rate of unchanged registrations at which lookups stay fast: short trials search for it, and a long run confirms it.
-public struct Capacity {
+package struct Capacity {
     /// Seconds between two heartbeats of one broker: RocketMQ's default.
     static let period = 30
     /// Lookups per second beside the heartbeats. A trial of one second then has ten samples above its p99.
     static let lookupsPerSecond = 1_000
 
     /// The brokers that really register. They stand in for more brokers by sending their heartbeats more often.
-    public var settings: WorkloadSettings
+    package var settings: WorkloadSettings
     /// The limit for the p99 of lookups.
-    public var bound = Duration.milliseconds(10)
+    package var bound = Duration.milliseconds(10)
     /// The number of independent searches.
-    public var runs = 5
+    package var runs = 5
     /// The length of one trial.
-    public var length = Duration.milliseconds(1_500)
+    package var length = Duration.milliseconds(1_500)
     /// The length of the first run that confirms the result.
     package var confirmationLength = Duration.seconds(20)
     /// The shortest warm-up. It lasts longer while a server is getting faster, and for a JVM; see `WarmUp`.
-    public var warmUp = Duration.seconds(10)
+    package var warmUp = Duration.seconds(10)
     /// The number of threads that send.
-    public var generators = 1
+    package var generators = 1
     /// Nil leaves the choice of cores to the kernel.
-    public var pinning: Pinning?
+    package var pinning: Pinning?
 
     /// A measurement with the defaults above.
-    public init(_ settings: WorkloadSettings) { self.settings = settings }
+    package init(_ settings: WorkloadSettings) { self.settings = settings }
 
     /// The default fleet: at most 1,000 brokers and a million queue entries, which register within seconds and fit a small JVM heap.
-    public static func fleet(topics: Int) -> Fleet {
+    package static func fleet(topics: Int) -> Fleet {
         Fleet(brokers: min(1_000, 1_000_000 / max(1, topics)), topics: topics, spread: 10)
     }
 
@@ -39,7 +39,7 @@ public struct Capacity {
     ///
     /// - Parameter progress: receives one line after the warm-up, after each search, and before each long run.
     /// - Returns: one result for each server.
-    public func measure(_ servers: [ServerUnderTest], progress: (String) -> Void) throws(LoadError) -> [CapacityResult]
+    package func measure(_ servers: [ServerUnderTest], progress: (String) -> Void) throws(LoadError) -> [CapacityResult]
     {
         Activity.begin("capacity")
         let plan = plan

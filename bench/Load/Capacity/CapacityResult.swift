@@ -1,7 +1,7 @@
 import Basics
 
 /// What `Capacity` found for one server or cluster, and its wording.
-public struct CapacityResult {
+package struct CapacityResult {
     /// One search.
     struct Run {
         /// The largest number of brokers that passed; 0 if the registered brokers alone were too many.
@@ -36,10 +36,10 @@ public struct CapacityResult {
     var reconnections = 0
 
     /// The number of brokers in each search, but never more than the confirmed number, which is therefore the median.
-    public var brokers: Spread { Spread(runs.map { Double(min($0.brokers, confirmed)) }) }
+    package var brokers: Spread { Spread(runs.map { Double(min($0.brokers, confirmed)) }) }
 
     /// Whether a long run confirmed at least the rate of the registered brokers.
-    public var isFound: Bool { confirmed > 0 }
+    package var isFound: Bool { confirmed > 0 }
 
     /// Whether the result is an answer.
     package var isConclusive: Bool { isFound && !isInconclusive }
@@ -56,7 +56,7 @@ public struct CapacityResult {
     }
 
     /// The answer in one sentence.
-    public var sentence: String {
+    package var sentence: String {
         guard bounds.isKnown else {
             return "\(server) has an inconclusive result: \(unconfirmedSearches)\(slowestNode)."
         }
@@ -70,10 +70,10 @@ public struct CapacityResult {
     }
 
     /// The cost of a registration, what limited the rate, and anything unusual.
-    public var notes: [String] { [costNote, limitNote].compactMap { $0 } + doubts }
+    package var notes: [String] { [costNote, limitNote].compactMap { $0 } + doubts }
 
     /// The rate of each search times the heartbeat period. Result files keep it for programs; people see `asRate`.
-    public var figure: LimitFigure {
+    package var figure: LimitFigure {
         let detail = ([sentence] + notes).joined(separator: " ")
         var figure = LimitFigure("capacity: \(brokerCondition)", brokers, "brokers", detail: detail)
         figure.bounds = Bounds(low: bounds.low * Double(Capacity.period), high: bounds.high * Double(Capacity.period))
@@ -104,7 +104,7 @@ public struct CapacityResult {
     }
 
     /// The ratio of two servers' rates.
-    public static func ratio(of second: CapacityResult, to first: CapacityResult) -> String {
+    package static func ratio(of second: CapacityResult, to first: CapacityResult) -> String {
         guard [first, second].allSatisfy({ $0.bounds.low > 0 }) else {
             return "There is no ratio, because a server has no result."
         }

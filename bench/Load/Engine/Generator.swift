@@ -13,7 +13,7 @@ import Remoting
 ///
 /// Each lane has a connection to every node. A broker's request goes to all of them, and counts when the last one has answered.
 /// Any other request goes to the next node in turn.
-public struct Generator: ~Copyable {
+package struct Generator: ~Copyable {
     /// Preparing stops when no answer has come for so long.
     static let preparationLimit: Int64 = 20_000_000_000
     /// Brokers that were registered before the run do so again after this time: servers forget them after 120 s.
@@ -93,7 +93,7 @@ public struct Generator: ~Copyable {
     var outcome: RunOutcome
 
     /// Prepares to send a plan; connects to nobody yet.
-    public init(_ plan: Plan, to address: Address, others: [Address] = [], usesTLS: Bool = false) throws(LoadError) {
+    package init(_ plan: Plan, to address: Address, others: [Address] = [], usesTLS: Bool = false) throws(LoadError) {
         var endpoints: [Endpoint] = []
         for address in [address] + others { endpoints.append(try Endpoint(address)) }
         // Nothing may fail any more: a value that cannot be copied is initialised at once or not at all.
@@ -123,7 +123,7 @@ public struct Generator: ~Copyable {
     ///
     /// - Parameter usage: reads what the server has used; called at the ends of repetitions.
     /// - Throws: when the server cannot be reached, answers the preparation wrongly, or leaves altogether.
-    public mutating func run(_ phases: Phases, usage: () -> ServerUsage?) throws(LoadError) -> RunOutcome {
+    package mutating func run(_ phases: Phases, usage: () -> ServerUsage?) throws(LoadError) -> RunOutcome {
         try getReady()
         try measure(phases, usage)
         drain()

@@ -1,31 +1,31 @@
 import Basics
 
 /// What one kind of traffic did in one repetition.
-public struct Interval {
+package struct Interval {
     /// Requests that were due, or sent, in this time.
-    public var due = 0
+    package var due = 0
     /// Answers that arrived in this time.
-    public var answered = 0
+    package var answered = 0
     /// Answers with a wrong code, body or opaque, and requests whose connection the server closed.
-    public var wrong = 0
+    package var wrong = 0
     /// Requests due in this time that had no answer when the run ended; they count as slow as they have waited.
-    public var unanswered = 0
+    package var unanswered = 0
     /// How late the generator itself sent at worst, in nanoseconds: it is part of the latencies, and no fault of the server.
-    public var lateness: Int64 = 0
+    package var lateness: Int64 = 0
     /// How late the generator sent each request, in nanoseconds.
     var sendDelays = Histogram(significantBits: 5)
     /// Of the requests that were due in this time, in nanoseconds.
-    public var latencies = Histogram()
+    package var latencies = Histogram()
 }
 
 /// What a whole run did.
-public struct RunOutcome {
+package struct RunOutcome {
     /// One for each traffic of the plan, each with one interval for each repetition.
-    public var intervals: [[Interval]]
+    package var intervals: [[Interval]]
     /// How long each repetition really was, in nanoseconds.
-    public var lengths: [Int64]
+    package var lengths: [Int64]
     /// The server's readings at the repetitions' ends, one more than there are repetitions; nil when its pid is unknown.
-    public var usages: [ServerUsage?]
+    package var usages: [ServerUsage?]
     /// The generator's own CPU time in each repetition, in nanoseconds.
     var generatorTimes: [Int64] = []
     /// How long the generator waited for a core in all repetitions, in nanoseconds.
@@ -48,23 +48,23 @@ public struct RunOutcome {
     /// The probes that the brokers answered during the repetitions.
     var probes = ProbeAnswers.notListening
     /// Connections that the server closed.
-    public var closedConnections = 0
+    package var closedConnections = 0
     /// The first few wrong answers and closed connections.
-    public var complaints: [LoadError] = []
+    package var complaints: [LoadError] = []
     /// Whether every lane that sends once was answered to its end.
-    public var isComplete = true
+    package var isComplete = true
     /// Whether so many requests waited that no further ones could be sent.
-    public var isOverloaded = false
+    package var isOverloaded = false
 
     /// The server's CPU time in a repetition, in nanoseconds; in a cluster, that of the busiest node.
-    public func cpu(_ repetition: Int) -> Double? {
+    package func cpu(_ repetition: Int) -> Double? {
         if let busiest = nodeTimes.dropFirst(repetition).first?.max() { return Double(busiest) }
         guard let before = usages[repetition], let after = usages[repetition + 1] else { return nil }
         return Double(after.cpuNanoseconds - before.cpuNanoseconds)
     }
 
     /// Answers of all traffics in a repetition.
-    public func answered(_ repetition: Int) -> Int { intervals.reduce(0) { $0 + $1[repetition].answered } }
+    package func answered(_ repetition: Int) -> Int { intervals.reduce(0) { $0 + $1[repetition].answered } }
 
     /// Of the first traffic, in a run of one repetition.
     var rightAnswersPerSecond: Double {

@@ -1,7 +1,7 @@
 import Basics
 
 /// When requests are sent.
-public enum Pacing: Hashable, Sendable {
+package enum Pacing: Hashable, Sendable {
     /// At this rate over all lanes, whether or not answers come: latency counts from the moment a request was due.
     case open(perSecond: Double)
     /// So many requests of each lane are always on their way: what a server can do at most, and nothing about latency at a rate.
@@ -9,18 +9,18 @@ public enum Pacing: Hashable, Sendable {
 }
 
 /// Requests of one kind: lanes, each a connection of its own, and their pace.
-public struct Traffic: Sendable {
+package struct Traffic: Sendable {
     /// For people.
-    public var name: String
+    package var name: String
     /// For each connection the requests that it sends in turn.
-    public var lanes: [[RequestBook.RequestID]]
+    package var lanes: [[RequestBook.RequestID]]
     /// When.
-    public var pacing: Pacing
+    package var pacing: Pacing
     /// Whether a lane begins anew at its end; otherwise the run ends when all lanes are done.
-    public var repeats: Bool
+    package var repeats: Bool
 
     /// Describes traffic; `lanes` must not be empty, nor any of them.
-    public init(_ name: String, lanes: [[RequestBook.RequestID]], pacing: Pacing, repeats: Bool = true) {
+    package init(_ name: String, lanes: [[RequestBook.RequestID]], pacing: Pacing, repeats: Bool = true) {
         precondition(!lanes.isEmpty && !lanes.contains(where: \.isEmpty), "traffic '\(name)' without requests")
         self.name = name
         self.lanes = lanes
@@ -30,16 +30,16 @@ public struct Traffic: Sendable {
 }
 
 /// All that a run sends.
-public struct Plan {
+package struct Plan {
     /// For people: `heartbeat, 8 brokers of 1,000 topics`.
-    public var name: String
+    package var name: String
     /// All requests.
-    public var book: RequestBook
+    package var book: RequestBook
     /// Sent once before anything is measured, each lane on a connection of its own that stays open (brokers live as long as
     /// their connection); every answer must be right.
-    public var preparation: [[RequestBook.RequestID]] = []
+    package var preparation: [[RequestBook.RequestID]] = []
     /// Sent and measured.
-    public var traffics: [Traffic]
+    package var traffics: [Traffic]
     /// Unregisters the plan's brokers, and deletes its topics; see `ServerUnderTest.unregisterBrokers(of:)`.
     var cleanup: [RequestBook.RequestID] = []
     /// What the figures count, where the name does not show it.
@@ -60,7 +60,7 @@ public struct Plan {
     var ports = BrokerPorts.closed(reason: nil)
 
     /// Describes a run.
-    public init(
+    package init(
         _ name: String, book: RequestBook, preparation: [[RequestBook.RequestID]] = [], traffics: [Traffic] = []
     ) {
         self.name = name
@@ -70,7 +70,7 @@ public struct Plan {
     }
 
     /// The same with another pace for the traffic that is measured, the first.
-    public func paced(_ pacing: Pacing) -> Plan {
+    package func paced(_ pacing: Pacing) -> Plan {
         var plan = self
         plan.traffics[0].pacing = pacing
         return plan
@@ -78,17 +78,17 @@ public struct Plan {
 }
 
 /// How long a run lasts.
-public struct Phases: Hashable, Sendable {
+package struct Phases: Hashable, Sendable {
     /// Sent, but not counted.
-    public var warmUp: Duration
+    package var warmUp: Duration
     /// How often it is measured.
-    public var repetitions: Int
+    package var repetitions: Int
     /// Of each repetition. Where no traffic repeats for ever, the only repetition ends as soon as all is answered, and this is
     /// the longest that it may take.
-    public var length: Duration
+    package var length: Duration
 
     /// Describes a run's length.
-    public init(warmUp: Duration, repetitions: Int, length: Duration) {
+    package init(warmUp: Duration, repetitions: Int, length: Duration) {
         precondition(repetitions > 0 && length > .zero, "a run of \(repetitions) repetitions of \(length)")
         self.warmUp = warmUp
         self.repetitions = repetitions
@@ -96,5 +96,5 @@ public struct Phases: Hashable, Sendable {
     }
 
     /// Once, until every lane is done.
-    public static func once(limit: Duration) -> Phases { Phases(warmUp: .zero, repetitions: 1, length: limit) }
+    package static func once(limit: Duration) -> Phases { Phases(warmUp: .zero, repetitions: 1, length: limit) }
 }

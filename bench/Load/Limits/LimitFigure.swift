@@ -1,32 +1,32 @@
 /// One figure beside its goal.
-public struct LimitFigure: Codable, Sendable {
+package struct LimitFigure: Codable, Sendable {
     /// What was measured.
-    public var name: String
+    package var name: String
     /// Of the value: `µs`, `ratio`, `B`.
-    public var unit: String
+    package var unit: String
     /// Of each repetition.
-    public var value: Spread
+    package var value: Spread
     /// For a percentile, that of all requests together. Older files do not have it.
     package var overall: Double?
     /// The lowest and the highest possible value, if the measurement gave no single one. Older files do not have it.
     private var range: [Double]?
     /// Nil: only shown.
-    public var goal: Goal?
+    package var goal: Goal?
     /// What else one wants to know of it.
-    public var detail: String
+    package var detail: String
     /// Whether the brokers answered probes; nil for a figure without a server, and in older files.
     package var probes: ProbeAnswers? = .notListening
 
     /// A bound.
-    public struct Goal: Hashable, Codable, Sendable {
+    package struct Goal: Hashable, Codable, Sendable {
         /// The bound itself is allowed.
-        public var limit: Double
+        package var limit: Double
         /// Whether the value must not be below (or not above) it.
-        public var isAtLeast: Bool
+        package var isAtLeast: Bool
     }
 
     /// A figure that is only shown.
-    public init(_ name: String, _ value: Spread, _ unit: String, detail: String = "") {
+    package init(_ name: String, _ value: Spread, _ unit: String, detail: String = "") {
         self.name = name
         self.value = value
         self.unit = unit
@@ -56,9 +56,9 @@ public struct LimitFigure: Codable, Sendable {
     }
 
     /// The same with a lower bound.
-    public func atLeast(_ limit: Double) -> LimitFigure { bounded(Goal(limit: limit, isAtLeast: true)) }
+    package func atLeast(_ limit: Double) -> LimitFigure { bounded(Goal(limit: limit, isAtLeast: true)) }
     /// The same with an upper bound.
-    public func atMost(_ limit: Double) -> LimitFigure { bounded(Goal(limit: limit, isAtLeast: false)) }
+    package func atMost(_ limit: Double) -> LimitFigure { bounded(Goal(limit: limit, isAtLeast: false)) }
 
     /// The same for a measurement to which the project's own goals do not apply.
     package var withoutGoal: LimitFigure { bounded(nil) }
@@ -70,7 +70,7 @@ public struct LimitFigure: Codable, Sendable {
     }
 
     /// Nil without a goal.
-    public var isReached: Bool? {
+    package var isReached: Bool? {
         goal.map { $0.isAtLeast ? result >= $0.limit : result <= $0.limit }
     }
 }
@@ -85,7 +85,7 @@ extension LimitFigure {
     var hasWrongAnswers: Bool { detail.contains(" WRONG") }
 
     /// For people: verdict, value with its spread, goal, and what else one wants to know on a line of its own.
-    public var line: String {
+    package var line: String {
         let verdict = isReached.map { $0 ? "reached " : "MISSED  " } ?? "        "
         let bound = goal.map { ", \($0.isAtLeast ? "at least" : "at most") \($0.limit.short)" } ?? ""
         let spread = value.values.count > 1 ? " (\(value.lowest.short) to \(value.highest.short))" : ""

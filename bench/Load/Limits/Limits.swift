@@ -10,35 +10,35 @@
 import Basics
 
 /// Measures our node against the limits of this machine.
-public struct Limits {
+package struct Limits {
     /// The parts, in the order in which they run.
-    public enum Part: String, CaseIterable, Sendable {
+    package enum Part: String, CaseIterable, Sendable {
         case heartbeat, lookup, changed, latency, storm, idle, start, growth
     }
 
     /// Our node's program.
-    public var node: Program
+    package var node: Program
     /// bench/LimitServer's program.
-    public var limitServer: Program
+    package var limitServer: Program
     /// Nil leaves the choice to the kernel.
-    public var pinning: Pinning?
+    package var pinning: Pinning?
     /// The gossip mode of the node; nil for a node without a peer.
     package var gossip: String?
     /// Pairs of what alternates, and repetitions of the rest.
-    public var rounds = 7
+    package var rounds = 7
     /// One turn of an arm.
-    public var length = Duration.seconds(1)
+    package var length = Duration.seconds(1)
     /// Scales brokers and topics of the large parts; tests run in small.
-    public var scale = 1.0
+    package var scale = 1.0
 
     /// Describes a measurement with the defaults above.
-    public init(node: Program, limitServer: Program) {
+    package init(node: Program, limitServer: Program) {
         self.node = node
         self.limitServer = limitServer
     }
 
     /// Measures one part.
-    public func measure(_ part: Part) throws(LoadError) -> [LimitFigure] {
+    package func measure(_ part: Part) throws(LoadError) -> [LimitFigure] {
         if let pinning { try Pinning.pinThisThread(to: pinning.load) }
         return switch part {
         case .heartbeat: try heartbeats()

@@ -1,22 +1,22 @@
 import Glibc
 
 /// What a result must say about where it was measured.
-public struct MachineFacts: Hashable, Codable, Sendable {
+package struct MachineFacts: Hashable, Codable, Sendable {
     /// `AMD EPYC`.
-    public var processor: String
+    package var processor: String
     /// Cores that this process may use.
-    public var cores: Int
+    package var cores: Int
     /// `Linux 6.18.44 x86_64`.
-    public var system: String
+    package var system: String
     /// Of one, five and fifteen minutes when the measurement began.
-    public var loadAverage: String
+    package var loadAverage: String
     /// `2026-11-25T23:00:00Z`.
-    public var date: String
+    package var date: String
     /// The CPU quota of this program and of the nodes that it starts, in cores; nil if there is none, and in older files.
     package var cpuQuota: Double?
 
     /// Reads this machine's.
-    public static func read() -> MachineFacts {
+    package static func read() -> MachineFacts {
         var name = utsname()
         uname(&name)
         return MachineFacts(
@@ -27,7 +27,7 @@ public struct MachineFacts: Hashable, Codable, Sendable {
     }
 
     /// `0.42 1.40 2.44`.
-    public static var loadAverage: String {
+    package static var loadAverage: String {
         TextFile.read("/proc/loadavg", limit: 256).split(separator: " ").prefix(3).joined(separator: " ")
     }
 

@@ -2,20 +2,20 @@ import CMachine
 import Glibc
 
 /// Which cores the server and the load may use.
-public struct Pinning: Hashable, Sendable {
+package struct Pinning: Hashable, Sendable {
     /// The server's.
-    public var server: Int
+    package var server: Int
     /// The generator's.
-    public var load: Int
+    package var load: Int
 
     /// Two cores, which may be one and the same.
-    public init(server: Int, load: Int) {
+    package init(server: Int, load: Int) {
         self.server = server
         self.load = load
     }
 
     /// `0,1`: the server's core and the load's.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         let cores = text.split(separator: ",").map { Int($0) }
         guard cores.count == 2, let server = cores[0], let load = cores[1], server >= 0, load >= 0 else { return nil }
         self.init(server: server, load: load)
@@ -40,7 +40,7 @@ public struct Pinning: Hashable, Sendable {
     }
 
     /// Pins the calling thread to the load's core.
-    public func pinLoad() throws(LoadError) { try Self.pinThisThread(to: load) }
+    package func pinLoad() throws(LoadError) { try Self.pinThisThread(to: load) }
 
     static func pinThisThread(to core: Int) throws(LoadError) {
         guard machine_pin(0, Int32(core)) == 0 else {

@@ -1,14 +1,14 @@
 import Glibc
 
 /// What a process has used so far, read from outside by its pid.
-public struct ServerUsage: Hashable, Sendable {
+package struct ServerUsage: Hashable, Sendable {
     /// User and system time of all its threads, in nanoseconds.
-    public var cpuNanoseconds: Int64
+    package var cpuNanoseconds: Int64
     /// Resident bytes.
-    public var residentBytes: Int
+    package var residentBytes: Int
 
     /// Nil when there is no such process, or it is not ours to look at.
-    public static func read(_ process: pid_t) -> ServerUsage? {
+    package static func read(_ process: pid_t) -> ServerUsage? {
         guard let cpu = cpuNanoseconds(process), let resident = residentBytes(process) else { return nil }
         return ServerUsage(cpuNanoseconds: cpu, residentBytes: resident)
     }

@@ -2,9 +2,9 @@ import EventLoop
 import Glibc
 
 /// Small files, whole.
-public enum TextFile {
+package enum TextFile {
     /// At most `limit` bytes of a file as text; empty when it cannot be read.
-    public static func read(_ path: String, limit: Int = 64 << 20) -> String {
+    package static func read(_ path: String, limit: Int = 64 << 20) -> String {
         guard let file = fopen(path, "r") else { return "" }
         defer { fclose(file) }
         var bytes: [UInt8] = []
@@ -18,13 +18,13 @@ public enum TextFile {
     }
 
     /// Makes the folders that lead to a file, and says why it cannot be written: before minutes are spent on what is to go into it.
-    public static func prepare(_ path: String?) throws(LoadError) {
+    package static func prepare(_ path: String?) throws(LoadError) {
         guard let path else { return }
         do { try ResultWriter.prepare(path) } catch { throw LoadError(.machine, "\(error)") }
     }
 
     /// Replaces a file, or leaves it as it was.
-    public static func write(_ path: String, _ bytes: [UInt8]) throws(LoadError) {
+    package static func write(_ path: String, _ bytes: [UInt8]) throws(LoadError) {
         do { try ResultWriter.replace(path, with: bytes) } catch { throw LoadError(.machine, "\(error)") }
     }
 
@@ -37,7 +37,7 @@ public enum TextFile {
     }
 
     /// Replaces a file.
-    public static func write(_ path: String, _ text: String) throws(LoadError) { try write(path, Array(text.utf8)) }
+    package static func write(_ path: String, _ text: String) throws(LoadError) { try write(path, Array(text.utf8)) }
 }
 
 extension TextFile {

@@ -1,16 +1,16 @@
 import Basics
 
 /// One of several things that are compared: a plan sent to a server.
-public struct Arm {
+package struct Arm {
     /// For people.
-    public var label: String
+    package var label: String
     /// Whom.
-    public var server: ServerUnderTest
+    package var server: ServerUnderTest
     /// What, and at which pace.
-    public var plan: Plan
+    package var plan: Plan
 
     /// Describes an arm.
-    public init(_ label: String, _ server: ServerUnderTest, _ plan: Plan) {
+    package init(_ label: String, _ server: ServerUnderTest, _ plan: Plan) {
         self.label = label
         self.server = server
         self.plan = plan
@@ -19,17 +19,17 @@ public struct Arm {
 
 /// Runs arms in turn on the same cores, so that whatever else the machine does meets all alike; every second round goes
 /// through them backwards.
-public struct Alternation {
+package struct Alternation {
     /// Rounds, each with one measured repetition per arm.
-    public var rounds: Int
+    package var rounds: Int
     /// How long one arm's turn is: a warm-up of a quarter of it comes before.
-    public var length: Duration
+    package var length: Duration
 
     /// The shortest time for which each server gets its plan at full speed before the first round; see `WarmUp`.
     package var warmUp = Duration.zero
 
     /// Describes an alternation.
-    public init(rounds: Int, length: Duration) {
+    package init(rounds: Int, length: Duration) {
         self.rounds = rounds
         self.length = length
     }
@@ -38,7 +38,7 @@ public struct Alternation {
     private static let repeatLimit = 3
 
     /// One measurement per arm, each with one repetition per round.
-    public func run(_ arms: [Arm]) throws(LoadError) -> [Measured] {
+    package func run(_ arms: [Arm]) throws(LoadError) -> [Measured] {
         var wrong = arms.map { _ in WrongAnswers() }
         var warmUps: [WarmUp] = []
         if warmUp > .zero {

@@ -1,17 +1,17 @@
 import Basics
 
 /// Many connections that asked once and do nothing, while others look up.
-public struct IdleConnections {
+package struct IdleConnections {
     /// What was seen.
-    public struct Reading {
+    package struct Reading {
         /// Connections in all.
-        public var count: Int
+        package var count: Int
         /// Resident bytes that the second half of the connections added, each; nil when the pid is unknown.
-        public var bytesPerConnection: Double?
+        package var bytesPerConnection: Double?
         /// Of lookups while all connections were open, in nanoseconds.
-        public var lookups: Histogram
+        package var lookups: Histogram
         /// Wrong answers and requests without one.
-        public var wrong: Int
+        package var wrong: Int
         /// Why they were wrong or missing.
         var reasons: [String]
         /// The probes that the two brokers answered.
@@ -19,16 +19,16 @@ public struct IdleConnections {
     }
 
     /// Connections; the descriptor limit bounds them, in this process and in the server.
-    public var count: Int
+    package var count: Int
     /// Lookups per second meanwhile.
-    public var lookupsPerSecond = 1_000.0
+    package var lookupsPerSecond = 1_000.0
     /// How long they are looked at.
-    public var length = Duration.seconds(2)
+    package var length = Duration.seconds(2)
     /// Of all requests.
-    public var form: Fleet
+    package var form: Fleet
 
     /// So many connections.
-    public init(count: Int, form: Fleet = Fleet()) {
+    package init(count: Int, form: Fleet = Fleet()) {
         self.count = count
         self.form = form
     }
@@ -39,10 +39,10 @@ public struct IdleConnections {
     private static let asked = Fleet(brokers: 2, topics: 2, spread: 2, label: "asked")
 
     /// The most that one process may open here.
-    public static var limit: Int { DescriptorLimit.raised - otherDescriptors }
+    package static var limit: Int { DescriptorLimit.raised - otherDescriptors }
 
     /// Opens half of the connections, then the other half: what the server keeps anyway is there by then.
-    public func run(_ server: ServerUnderTest) throws(LoadError) -> Reading {
+    package func run(_ server: ServerUnderTest) throws(LoadError) -> Reading {
         guard count <= Self.limit else {
             throw LoadError(.usage, "\(count) idle connections: at most \(Self.limit) descriptors are allowed here")
         }
@@ -87,7 +87,7 @@ public struct IdleConnections {
 
 extension Array where Element == IdleConnections.Reading {
     /// What several readings of one number of connections showed.
-    public var figures: [LimitFigure] {
+    package var figures: [LimitFigure] {
         let count = map(\.count).max() ?? 0
         let wrong = reduce(0) { $0 + $1.wrong }
         var lookups = LimitFigure(
@@ -104,5 +104,5 @@ extension Array where Element == IdleConnections.Reading {
 
 extension IdleConnections.Reading {
     /// Of this one alone.
-    public var figures: [LimitFigure] { [self].figures }
+    package var figures: [LimitFigure] { [self].figures }
 }

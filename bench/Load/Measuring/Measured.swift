@@ -1,15 +1,15 @@
 import Basics
 
 /// A measurement in the making: runs of one plan, and all their latencies.
-public struct Measured {
+package struct Measured {
     /// Microseconds by which the generator may be late before a reader must know.
     private static let lateLimit = 2_000.0
     private static let latePrefix = "the generator itself sent"
 
     /// For tables and files.
-    public private(set) var measurement: Measurement
+    package private(set) var measurement: Measurement
     /// Of the plan's first traffic, all runs together.
-    public private(set) var latencies = Histogram()
+    package private(set) var latencies = Histogram()
     /// The repetitions of the runs in which the generator was at its limit.
     private var limitedRepetitions = 0
 
@@ -103,5 +103,5 @@ public struct Measured {
     }
 
     /// The distribution as HdrHistogram's own tools read it (.hgrm), in microseconds.
-    public func hgrm() -> String { PercentileDistribution(latencies).hgrm(unit: 1_000) }
+    package func hgrm() -> String { PercentileDistribution(latencies).hgrm(unit: 1_000) }
 }

@@ -1,78 +1,78 @@
 /// One workload on one server: repetitions with their spread.
-public struct Measurement: Codable, Sendable {
+package struct Measurement: Codable, Sendable {
     /// One repetition.
-    public struct Repetition: Hashable, Codable, Sendable {
+    package struct Repetition: Hashable, Codable, Sendable {
         /// Its length.
-        public var seconds: Double
+        package var seconds: Double
         /// Requests that were due.
-        public var due: Int
+        package var due: Int
         /// Answers that came.
-        public var answered: Int
+        package var answered: Int
         /// See `Interval.wrong`.
-        public var wrong: Int
+        package var wrong: Int
         /// See `Interval.unanswered`.
-        public var unanswered: Int
+        package var unanswered: Int
         /// The CPU time of the server or of the busiest node, in microseconds for each answer.
-        public var cpuMicroseconds: Double?
+        package var cpuMicroseconds: Double?
         /// Of the server or of the largest node, at the end.
-        public var residentBytes: Int?
+        package var residentBytes: Int?
         /// How late the generator itself sent at worst, in microseconds.
-        public var lateness: Double
+        package var lateness: Double
         /// Microseconds from the intended send time, one for each of `Measurement.percentiles`.
-        public var latencies: [Double]
+        package var latencies: [Double]
         /// The generator's CPU time, in microseconds for each answer. Older files do not have it.
-        public var generatorMicroseconds: Double?
+        package var generatorMicroseconds: Double?
         /// `cpuMicroseconds` for each node of a cluster; nil for one server.
-        public var nodeMicroseconds: [Double]?
+        package var nodeMicroseconds: [Double]?
         /// Whether the server was too slow for the open loop that it was part of. Older files do not have it.
         var saturated: Bool?
 
         /// Answers per second.
-        public var perSecond: Double { Double(answered) / seconds }
+        package var perSecond: Double { Double(answered) / seconds }
     }
 
     /// A point of the distribution over all repetitions.
-    public struct Point: Hashable, Codable, Sendable {
+    package struct Point: Hashable, Codable, Sendable {
         /// 0 to 100.
-        public var percentile: Double
+        package var percentile: Double
         /// Microseconds.
-        public var value: Double
+        package var value: Double
     }
 
     /// Which percentiles `latencies` and `Repetition.latencies` hold.
-    public static let percentiles = [50, 90, 99, 99.9, 100]
+    package static let percentiles = [50, 90, 99, 99.9, 100]
     /// Above this share of its ceiling a result says as much about the generator as about the server.
-    public static let ceilingShare = 0.7
+    package static let ceilingShare = 0.7
 
     /// What was sent.
-    public var name: String
+    package var name: String
     /// `open` or `closed`.
-    public var loop: String
+    package var loop: String
     /// Open loop: requests per second that were due; closed: requests of each connection on their way.
-    public var pace: Double
+    package var pace: Double
     /// Connections that sent.
-    public var connections: Int
+    package var connections: Int
     /// Of one request's body; the first one's where they differ.
-    public var bodyBytes: Int
+    package var bodyBytes: Int
     /// In order.
-    public var repetitions: [Repetition] = []
+    package var repetitions: [Repetition] = []
     /// Microseconds of all requests together, one for each of `percentiles`. Older files do not have it.
     package var latencies: [Double]?
     /// All repetitions together.
-    public var distribution: [Point] = []
+    package var distribution: [Point] = []
     /// The most answers per second, however many requests are on their way; nil when that was not looked at.
-    public var capacityPerSecond: Double?
+    package var capacityPerSecond: Double?
     /// The same from a server that does nothing: the generator's own ceiling.
-    public var ceilingPerSecond: Double?
+    package var ceilingPerSecond: Double?
     /// Whether the load generator may have limited the rate or the capacity. Older files do not have it; use `isGeneratorLimited`.
     var generatorLimited: Bool?
     /// Whether the brokers answered probes. Older files do not have it; their brokers answered none.
     package var probes: ProbeAnswers?
     /// What a reader must know: wrong answers in words, overload.
-    public var notes: [String] = []
+    package var notes: [String] = []
 
     /// Whether requests came faster than they were answered, in most repetitions.
-    public var isSaturated: Bool {
+    package var isSaturated: Bool {
         let saturated = repetitions.count {
             $0.saturated ?? Self.fallsShort(due: $0.due, answered: $0.answered, inFlight: connections)
         }
@@ -83,7 +83,7 @@ public struct Measurement: Codable, Sendable {
     static func fallsShort(due: Int, answered: Int, inFlight: Int) -> Bool { due - answered > max(due / 50, inFlight) }
 
     /// Whether the rate is near the generator's ceiling.
-    public var isNearCeiling: Bool {
+    package var isNearCeiling: Bool {
         ceilingPerSecond.map { max(perSecond.median, capacityPerSecond ?? 0) > $0 * Self.ceilingShare } ?? false
     }
     /// Whether the load generator may have limited the rate or the capacity.
@@ -94,24 +94,24 @@ public struct Measurement: Codable, Sendable {
     /// Whether a response was wrong, or was missing below saturation.
     var hasWrongAnswers: Bool { isSaturated ? repetitions.contains { $0.wrong > 0 } : wrong > 0 }
     /// Answers per second.
-    public var perSecond: Spread { Spread(repetitions.map(\.perSecond)) }
+    package var perSecond: Spread { Spread(repetitions.map(\.perSecond)) }
     /// Microseconds of the server's CPU time for each answer; empty when unknown.
-    public var cpuMicroseconds: Spread { Spread(repetitions.compactMap(\.cpuMicroseconds)) }
+    package var cpuMicroseconds: Spread { Spread(repetitions.compactMap(\.cpuMicroseconds)) }
     /// Milliseconds of the server's CPU time in each second; empty when unknown.
     var cpuMillisecondsPerSecond: Spread {
         Spread(repetitions.compactMap { one in one.cpuMicroseconds.map { $0 * one.perSecond / 1_000 } })
     }
     /// Microseconds of the generator's CPU time for each answer; empty when unknown.
-    public var generatorMicroseconds: Spread { Spread(repetitions.compactMap(\.generatorMicroseconds)) }
+    package var generatorMicroseconds: Spread { Spread(repetitions.compactMap(\.generatorMicroseconds)) }
     /// `cpuMicroseconds` for each node of a cluster; empty for one server.
-    public var nodeMicroseconds: [Spread] {
+    package var nodeMicroseconds: [Spread] {
         let all = repetitions.compactMap(\.nodeMicroseconds)
         return (0..<(all.map(\.count).min() ?? 0)).map { node in Spread(all.map { $0[node] }) }
     }
     /// The kind of loop and its pace, for people.
-    public var pacing: String { loop == "open" ? "open loop, \(pace.short)/s" : "closed loop, depth \(Int(pace))" }
+    package var pacing: String { loop == "open" ? "open loop, \(pace.short)/s" : "closed loop, depth \(Int(pace))" }
     /// The notes that explain wrong or missing responses; empty if there were none.
-    public var reasons: [String] {
+    package var reasons: [String] {
         let others = [GeneratorLoad.warning, CPUQuota.warning, WarmUp.warning, WarmUp.roundsWarning]
         return wrong > 0 ? notes.filter { !others.contains(where: $0.hasPrefix) } : []
     }
@@ -120,9 +120,9 @@ public struct Measurement: Codable, Sendable {
     /// The answers per second that the server can give; nil if it only got a rate that it kept up with.
     var throughput: Spread? { loop == "closed" || isSaturated ? perSecond : capacityPerSecond.map { Spread([$0]) } }
     /// Resident bytes of the server at the end; nil when unknown.
-    public var residentBytes: Int? { repetitions.last?.residentBytes }
+    package var residentBytes: Int? { repetitions.last?.residentBytes }
     /// Wrong answers and requests without one.
-    public var wrong: Int { repetitions.reduce(0) { $0 + $1.wrong + $1.unanswered } }
+    package var wrong: Int { repetitions.reduce(0) { $0 + $1.wrong + $1.unanswered } }
 
     /// Microseconds; `percentile` is one of `percentiles`.
     ///

@@ -1,9 +1,9 @@
 import Basics
 
 /// Measures workloads on one server.
-public struct Session {
+package struct Session {
     /// At which pace a workload is measured.
-    public enum Pace: Hashable, Sendable {
+    package enum Pace: Hashable, Sendable {
         /// Open loop at this rate.
         case rate(Double)
         /// Open loop at this share of the capacity.
@@ -15,34 +15,34 @@ public struct Session {
     }
 
     /// Whom.
-    public var server: ServerUnderTest
+    package var server: ServerUnderTest
     /// How long.
-    public var phases: Phases
+    package var phases: Phases
     /// Nil leaves the choice to the kernel.
-    public var pinning: Pinning?
+    package var pinning: Pinning?
     /// The C server for the generator's own ceiling; nil leaves that out.
-    public var limitServer: Program?
+    package var limitServer: Program?
     /// Threads that send.
-    public var generators = 1
+    package var generators = 1
 
     /// By how much, and how often, the rate is lowered that a short try took for the knee and the whole measurement did not.
     private static let retreat = (factor: 0.8, times: 8)
 
     /// Describes a session.
-    public init(server: ServerUnderTest, phases: Phases) {
+    package init(server: ServerUnderTest, phases: Phases) {
         self.server = server
         self.phases = phases
     }
 
     /// Measures one plan.
-    public func measure(_ plan: Plan, _ pace: Pace) throws(LoadError) -> Measured {
+    package func measure(_ plan: Plan, _ pace: Pace) throws(LoadError) -> Measured {
         var result = Measured(plan)
         try measure(plan, at: [pace]) { result = $0 }
         return result
     }
 
     /// Measures one plan at one pace after the other; shares are of one and the same capacity.
-    public func measure(_ plan: Plan, at paces: [Pace], take: (Measured) throws(LoadError) -> Void) throws(LoadError) {
+    package func measure(_ plan: Plan, at paces: [Pace], take: (Measured) throws(LoadError) -> Void) throws(LoadError) {
         var crew = try Crew(plan, to: server, size: generators, pinning: pinning)
         defer { crew.finish() }
         var known: Throughput?

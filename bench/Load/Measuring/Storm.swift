@@ -2,25 +2,25 @@ import Basics
 import Glibc
 
 /// A cold server, and all brokers register at once while clients look up.
-public struct Storm {
+package struct Storm {
     /// What one storm showed.
-    public struct Reading {
+    package struct Reading {
         /// Until the last registration was answered.
-        public var registeredSeconds: Double
+        package var registeredSeconds: Double
         /// Until a topic of every set had a route over all of its brokers.
-        public var routableSeconds: Double
+        package var routableSeconds: Double
         /// The server's CPU time until then; nil when its pid is unknown.
-        public var cpuSeconds: Double?
+        package var cpuSeconds: Double?
         /// Bytes of all registrations' bodies.
-        public var bodyBytes: Int
+        package var bodyBytes: Int
         /// Of lookups meanwhile: from the intended send time, in nanoseconds.
-        public var lookups: Histogram
+        package var lookups: Histogram
         /// How late the generator itself sent a lookup at worst, in nanoseconds.
-        public var lateness: Int64
+        package var lateness: Int64
         /// Resident bytes that the storm added; nil when the pid is unknown.
-        public var addedBytes: Int?
+        package var addedBytes: Int?
         /// Wrong answers and requests without one.
-        public var wrong: Int
+        package var wrong: Int
         /// Why they were wrong or missing.
         var reasons: [String]
         /// Whether the load generator may have limited the rate of the registrations.
@@ -28,17 +28,17 @@ public struct Storm {
     }
 
     /// The brokers that register; nothing else is known but what the lookups ask for.
-    public var fleet: Fleet
+    package var fleet: Fleet
     /// Lookups per second meanwhile.
-    public var lookupsPerSecond = 1_000.0
+    package var lookupsPerSecond = 1_000.0
     /// The longest that it may take.
-    public var limit = Duration.seconds(120)
+    package var limit = Duration.seconds(120)
 
     /// Whose routes the lookups ask for. They are there before, and a node takes them and the largest fleet only without as many.
     private static let askedBrokers = 2
 
     /// A storm of these brokers with the defaults above.
-    public init(_ fleet: Fleet) {
+    package init(_ fleet: Fleet) {
         self.fleet = fleet
         self.fleet.brokers = min(fleet.brokers, Fleet.brokerLimit - Self.askedBrokers)
     }
@@ -47,7 +47,7 @@ public struct Storm {
     private static let sweepLimit: Int64 = 10_000_000_000
 
     /// Lets the brokers register, one connection each, and looks until all are routable.
-    public func run(_ server: ServerUnderTest) throws(LoadError) -> Reading {
+    package func run(_ server: ServerUnderTest) throws(LoadError) -> Reading {
         let few = Fleet(brokers: Self.askedBrokers, topics: 2, spread: Self.askedBrokers, label: "asked")
         var asked = PlanBuilder(WorkloadSettings(fleet: few), form: fleet)
         asked.registerFleet()
@@ -121,7 +121,7 @@ extension Storm {
     private static let bytesPerEntry = 42.0
 
     /// What several storms of one fleet showed.
-    public static func figures(_ fleet: Fleet, _ readings: [Reading], title: String = "") -> [LimitFigure] {
+    package static func figures(_ fleet: Fleet, _ readings: [Reading], title: String = "") -> [LimitFigure] {
         var names = 0
         for set in 0..<fleet.sets {
             for topic in 0..<fleet.topics { names += fleet.topic(topic, of: set).utf8.count }

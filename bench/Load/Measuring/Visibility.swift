@@ -4,7 +4,7 @@ import Remoting
 /// The time from a broker's change until a client that asks without a pause sees it.
 ///
 /// That is the server's part: a real client adds up to its own interval between two pulls, 30 s.
-public struct Visibility {
+package struct Visibility {
     private let fleet: Fleet
     private let changed: Int
 
@@ -12,7 +12,7 @@ public struct Visibility {
     private static let limit: Int64 = 10_000_000_000
 
     /// One broker of these settings registers its whole table again and again, with other queues each time.
-    public init(_ settings: WorkloadSettings) {
+    package init(_ settings: WorkloadSettings) {
         var fleet = settings.fleet
         // A first registration of one topic is refused (protocol.md 2.5).
         (fleet.label, fleet.brokers, fleet.topics) = ("visible", 1, max(2, fleet.topics))
@@ -21,7 +21,7 @@ public struct Visibility {
     }
 
     /// Median and 99th percentile of all changes.
-    public func figures(_ server: ServerUnderTest, _ phases: Phases) throws(LoadError) -> [LimitFigure] {
+    package func figures(_ server: ServerUnderTest, _ phases: Phases) throws(LoadError) -> [LimitFigure] {
         let endpoint = try Endpoint(server.address)
         let (broker, client) = (try Exchange(endpoint), try Exchange(endpoint))
         defer { withExtendedLifetime(broker) { server.unregisterBrokers(of: cleanup) } }

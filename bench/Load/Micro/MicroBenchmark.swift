@@ -3,7 +3,7 @@ import GossipCore
 import Remoting
 
 /// Single steps that requests are made of, without sockets: thread CPU time, so that other programs do not count as waiting.
-public enum MicroBenchmark: String, CaseIterable, Sendable {
+package enum MicroBenchmark: String, CaseIterable, Sendable {
     /// A registration body to packed topics.
     case decode
     /// The same body's fingerprint: CRC-32 and Adler-32.
@@ -56,7 +56,7 @@ public enum MicroBenchmark: String, CaseIterable, Sendable {
     /// - Parameters:
     ///   - size: topics of the body, brokers of the route, the table and the sketch.
     ///   - rounds: the median of them counts.
-    public func run(size: Int, rounds: Int) -> LimitFigure {
+    package func run(size: Int, rounds: Int) -> LimitFigure {
         switch self {
         case .decode: decode(size, rounds)
         case .crc: crc(size, rounds)

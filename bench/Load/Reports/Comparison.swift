@@ -1,5 +1,5 @@
 /// Two measurements of one workload: B to A.
-public struct Comparison {
+package struct Comparison {
     private let first: Measurement
     private let second: Measurement
     private let isPaired: Bool
@@ -7,14 +7,14 @@ public struct Comparison {
     /// A and B.
     ///
     /// - Parameter isPaired: whether their repetitions alternated, so that each of A belongs to one of B.
-    public init(_ first: Measurement, _ second: Measurement, isPaired: Bool = false) {
+    package init(_ first: Measurement, _ second: Measurement, isPaired: Bool = false) {
         self.isPaired = isPaired
         self.first = first
         self.second = second
     }
 
     /// For people.
-    public var lines: [String] {
+    package var lines: [String] {
         var lines = ["\(first.name), \(first.pacing)"]
         if second.name != first.name { lines.append("  with a DIFFERENT workload in B: \(second.name)") }
         if let left = first.throughput, let right = second.throughput {
@@ -127,7 +127,7 @@ extension Report {
     }
 
     /// Line by line: what both files have, then what only one has.
-    public func compared(with other: Report) -> [String] {
+    package func compared(with other: Report) -> [String] {
         var lines: [String] = []
         var others = other.measurements
         for measurement in measurements {

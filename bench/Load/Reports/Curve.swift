@@ -1,7 +1,7 @@
 /// One workload, measured along an axis.
-public struct Curve {
+package struct Curve {
     /// What is varied.
-    public enum Axis: String, CaseIterable, Sendable {
+    package enum Axis: String, CaseIterable, Sendable {
         case rate, topics, brokers, connections
 
         var title: String {
@@ -18,15 +18,15 @@ public struct Curve {
     /// What was measured, with its nodes and gossip mode.
     package var server = ""
     /// In ascending order.
-    public var points: [(value: Double, measurement: Measurement)] = []
+    package var points: [(value: Double, measurement: Measurement)] = []
 
     /// Nothing measured yet.
-    public init(_ title: String, over axis: Axis) { (self.title, self.axis) = (title, axis) }
+    package init(_ title: String, over axis: Axis) { (self.title, self.axis) = (title, axis) }
 
     /// A line for each repetition of each point; times in microseconds, latencies empty where it was saturated.
     ///
     /// The columns that begin with `all` have the percentiles of all requests of the point.
-    public var csv: String {
+    package var csv: String {
         var text = "\(axis.rawValue),repetition,capacity,due,answered,wrong,saturated,cpu,p50,p90,p99,p999,max,"
         text += "allP50,allP90,allP99,allP999,allMax,generatorLimited,answeringBrokers\n"
         for (value, found) in points {
@@ -47,7 +47,7 @@ public struct Curve {
     }
 
     /// Latency and CPU time, and capacity where the axis changes it.
-    public var svg: String {
+    package var svg: String {
         func line(_ name: String, _ values: (Measurement) -> Spread) -> CurvePanel.Line {
             let spreads = points.map { (x: $0.value, y: values($0.measurement)) }
             return (name, spreads.filter { $0.y.lowest > 0 }.map { ($0.x, $0.y.median, $0.y) })

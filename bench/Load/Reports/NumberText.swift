@@ -1,13 +1,13 @@
 extension Double {
     /// Three digits or so, for people: `0.123`, `4.56`, `78.9`, `1,234`; `-` for no number.
-    public var short: String {
+    package var short: String {
         guard isFinite else { return "-" }
         if magnitude >= 100 || self == 0 { return Int(rounded()).grouped }
         return decimals(magnitude >= 10 ? 1 : magnitude >= 1 ? 2 : 3)
     }
 
     /// A fixed number of decimals.
-    public func decimals(_ count: Int) -> String {
+    package func decimals(_ count: Int) -> String {
         guard isFinite else { return "-" }
         var scale = 1.0
         for _ in 0..<count { scale *= 10 }
@@ -21,7 +21,7 @@ extension Double {
 
 extension Int {
     /// `1,234,567`.
-    public var grouped: String {
+    package var grouped: String {
         let digits = String(magnitude)
         var text = ""
         for (index, digit) in digits.enumerated() {

@@ -1,22 +1,22 @@
 // Pictures of results as SVG, written here: no library, no script, readable in print and for the colour-blind.
 
 /// Draws reports.
-public enum Plot {
+package enum Plot {
     /// One file.
-    public struct Picture: Hashable, Sendable {
+    package struct Picture: Hashable, Sendable {
         /// Without an ending.
-        public var name: String
+        package var name: String
         /// The file's text.
-        public var svg: String
+        package var svg: String
     }
 
     /// Lines that can be told apart by colour, dashes and marks.
-    public static let seriesLimit = 6
+    package static let seriesLimit = 6
 
     /// One latency picture for each workload, and one of the throughput of those that have one.
     ///
     /// - Parameter names: one for each report, for the legend.
-    public static func pictures(_ reports: [Report], names: [String]) -> [Picture] {
+    package static func pictures(_ reports: [Report], names: [String]) -> [Picture] {
         var workloads: [String] = []
         for report in reports {
             for measurement in report.measurements where !workloads.contains(measurement.name) {

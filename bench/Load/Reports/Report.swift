@@ -2,15 +2,15 @@ import Basics
 import FoundationEssentials
 
 /// One file of results: everything that one run of the program measured.
-public struct Report: Codable, Sendable {
+package struct Report: Codable, Sendable {
     /// Of this file's layout.
-    public var format = 1
+    package var format = 1
     /// Where it was measured.
-    public var machine = MachineFacts.read()
+    package var machine = MachineFacts.read()
     /// How, as it was typed.
-    public var command: [String]
+    package var command: [String]
     /// What was measured: for people.
-    public var server = ""
+    package var server = ""
     /// Of the program that measured, as in `hearsay 0.3.0`. Older files do not have it.
     package var version: String?
     /// Of the server, or of a cluster's first node; nil unless it reported one, as Hearsay does.
@@ -18,18 +18,18 @@ public struct Report: Codable, Sendable {
     /// The smallest CPU quota of a running server's processes, in cores; nil if there is none, or their pids are unknown.
     package var serverCPUQuota: Double?
     /// Of `run`.
-    public var measurements: [Measurement] = []
+    package var measurements: [Measurement] = []
     /// Of `limits` and `micro`.
-    public var figures: [LimitFigure] = []
+    package var figures: [LimitFigure] = []
 
     /// Nothing measured yet.
-    public init(server: String, command: [String]) {
+    package init(server: String, command: [String]) {
         self.server = server
         self.command = command
     }
 
     /// For people: whom, when and where.
-    public var summary: String {
+    package var summary: String {
         "\(server.isEmpty ? "" : server + ", ")\(machine.date), \(machine.processor), \(machine.cores) cores, load average \(machine.loadAverage); \(conditions)"
     }
 
@@ -57,7 +57,7 @@ public struct Report: Codable, Sendable {
     private static let sizeLimit = 64 << 20
 
     /// Writes it as JSON with sorted keys, so that two files can be compared with any tool.
-    public func write(_ path: String) throws(LoadError) { try TextFile.write(path, try json()) }
+    package func write(_ path: String) throws(LoadError) { try TextFile.write(path, try json()) }
 
     package func json() throws(LoadError) -> String {
         let encoder = JSONEncoder()
@@ -72,7 +72,7 @@ public struct Report: Codable, Sendable {
     }
 
     /// Reads what `write` wrote.
-    public static func read(_ path: String) throws(LoadError) -> Report {
+    package static func read(_ path: String) throws(LoadError) -> Report {
         let text = TextFile.read(path, limit: sizeLimit)
         guard !text.isEmpty else { throw LoadError(.usage, "\(path): the file is missing or empty") }
         let decoder = JSONDecoder()

@@ -4,28 +4,28 @@ import Remoting
 /// Stand-in brokers as data: their names, topics and registrations.
 ///
 /// Brokers stand in sets of `spread`; the brokers of a set have the same topics, so that each topic stands on `spread` brokers.
-public struct Fleet: Hashable, Codable, Sendable {
+package struct Fleet: Hashable, Codable, Sendable {
     /// Brokers, 1 to 10,000.
-    public var brokers = 8
+    package var brokers = 8
     /// Topics of each broker, 1 to 60,000.
-    public var topics = 1_000
+    package var topics = 1_000
     /// Brokers of one topic.
-    public var spread = 1
+    package var spread = 1
     /// Whether registration bodies are deflated.
-    public var isCompressed = false
+    package var isCompressed = false
     /// Of all requests.
-    public var header = HeaderForm.json
+    package var header = HeaderForm.json
     /// Of all registrations.
-    public var style = BrokerStyle.v5
+    package var style = BrokerStyle.v5
     /// Tells fleets of one server apart; part of every name.
-    public var label = "bench"
+    package var label = "bench"
     /// The `host:port` at which each broker answers probes; nil if the brokers do not listen.
     var listenAddresses: [String]?
 
     /// Limits of what a run may ask for: the largest that users report (10,000 brokers; 60,000 topics fill one 16 MiB frame).
-    public static let brokerLimit = 10_000
+    package static let brokerLimit = 10_000
     /// See `brokerLimit`.
-    public static let topicLimit = 60_000
+    package static let topicLimit = 60_000
 
     /// Distinguishes this process from others that load the same server.
     private static let run = UInt32.random(in: 0..<36 * 36 * 36 * 36 * 36)
@@ -33,7 +33,7 @@ public struct Fleet: Hashable, Codable, Sendable {
     static let runName = String(("0000" + String(run, radix: 36)).suffix(5))
 
     /// The defaults above, with these numbers.
-    public init(brokers: Int = 8, topics: Int = 1_000, spread: Int = 1, label: String = "bench") {
+    package init(brokers: Int = 8, topics: Int = 1_000, spread: Int = 1, label: String = "bench") {
         self.brokers = brokers
         self.topics = topics
         self.spread = spread
@@ -41,7 +41,7 @@ public struct Fleet: Hashable, Codable, Sendable {
     }
 
     /// Says what is beyond its limit.
-    public func check() throws(LoadError) {
+    package func check() throws(LoadError) {
         guard (1...Self.brokerLimit).contains(brokers) else {
             throw LoadError(.usage, "\(brokers) brokers: must be 1 to \(Self.brokerLimit)")
         }
@@ -54,22 +54,22 @@ public struct Fleet: Hashable, Codable, Sendable {
     }
 
     /// Queue entries that all registrations together make: one for each topic of each broker.
-    public var queueEntries: Int { brokers * topics }
+    package var queueEntries: Int { brokers * topics }
     /// Sets of brokers with topics of their own.
-    public var sets: Int { (brokers + spread - 1) / spread }
+    package var sets: Int { (brokers + spread - 1) / spread }
 
     /// The brokers of a set.
-    public func members(of set: Int) -> Range<Int> { set * spread..<min(brokers, (set + 1) * spread) }
+    package func members(of set: Int) -> Range<Int> { set * spread..<min(brokers, (set + 1) * spread) }
 
     /// A topic's name.
-    public func topic(_ index: Int, of set: Int) -> String { "\(label)-\(Self.runName)-\(set)-\(index)" }
+    package func topic(_ index: Int, of set: Int) -> String { "\(label)-\(Self.runName)-\(set)-\(index)" }
 
     /// A broker's name.
-    public func name(of broker: Int) -> String { "\(label)-\(Self.runName)-\(broker)" }
+    package func name(of broker: Int) -> String { "\(label)-\(Self.runName)-\(broker)" }
 
     /// A broker's address. Unless the broker listens, it is made up in the reserved network 240.0.0.0/4, with 14 bits of `run`:
     /// a registration at the address of a real broker, or of another run's, would displace that one.
-    public func address(of broker: Int) -> String {
+    package func address(of broker: Int) -> String {
         let host = 0xF000_0000 | (Self.run & 0x3FFF) << 14 | UInt32(broker)
         return listenAddresses?[broker] ?? "\(host >> 24).\(host >> 16 & 255).\(host >> 8 & 255).\(host & 255):10911"
     }
@@ -120,7 +120,7 @@ public struct Fleet: Hashable, Codable, Sendable {
     }
 
     /// REGISTER_BROKER with a body, as one frame.
-    public func registrationFrame(of broker: Int, body: [UInt8]) -> [UInt8] {
+    package func registrationFrame(of broker: Int, body: [UInt8]) -> [UInt8] {
         var command = registration(of: broker, bodyCRC32: body.withUnsafeBytes(Checksum.bodyCRC32))
         command.body = body
         return command.encoded(as: header.serializeType)

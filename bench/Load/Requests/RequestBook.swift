@@ -3,7 +3,7 @@ import Remoting
 
 /// All requests of a run, encoded once. Sending one means copying its head, setting the opaque (and what a 5.x registration says
 /// anew each time), and pointing at its body.
-public final class RequestBook {
+package final class RequestBook {
     /// One request: a head of a few hundred bytes and a body that it may share with others.
     struct Entry {
         let head: UnsafeRawBufferPointer
@@ -25,20 +25,20 @@ public final class RequestBook {
     }
 
     /// A body that several requests share; it lives as long as the book and never changes.
-    public struct Body: @unchecked Sendable {
+    package struct Body: @unchecked Sendable {
         let bytes: UnsafeRawBufferPointer
         /// What a registration with it says as `bodyCrc32`.
-        public let crc32: Int32
+        package let crc32: Int32
         /// Of a 5.x registration: the time that is another in each.
         var time: (digits: UnreadDigits, crc32: UInt32)?
         /// Where it is in the book's file; nil if it is in ordinary memory.
         var place: BodyFile.Place?
         /// Bytes.
-        public var count: Int { bytes.count }
+        package var count: Int { bytes.count }
     }
 
     /// Names one request of this book.
-    public typealias RequestID = Int32
+    package typealias RequestID = Int32
 
     private(set) var entries: [Entry] = []
     private(set) var checks: [BodyCheck] = []
@@ -60,22 +60,22 @@ public final class RequestBook {
     ]
 
     /// An empty book whose requests have headers of this form.
-    public init(header: HeaderForm) { self.header = header }
+    package init(header: HeaderForm) { self.header = header }
 
     deinit { for block in memory { block.deallocate() } }
 
     /// No body.
-    public static let noBody = Body(bytes: UnsafeRawBufferPointer(start: nil, count: 0), crc32: 0)
+    package static let noBody = Body(bytes: UnsafeRawBufferPointer(start: nil, count: 0), crc32: 0)
 
     /// Keeps a body.
-    public func keep(_ bytes: [UInt8]) -> Body {
+    package func keep(_ bytes: [UInt8]) -> Body {
         let filed = bytes.count < BodyFile.smallestBody ? nil : bytes.withUnsafeBytes { file?.add($0) }
         let kept = filed?.bytes ?? copy(bytes[...])
         return Body(bytes: kept, crc32: bytes.withUnsafeBytes(Checksum.bodyCRC32), place: filed?.place)
     }
 
     /// Keeps the body of registrations. If brokers of this version write the time into it, each request will have another.
-    public func keep(registration bytes: [UInt8], version: Int32) -> Body {
+    package func keep(registration bytes: [UInt8], version: Int32) -> Body {
         let (decoded, crc32) = bytes.withUnsafeBytes { body in
             let decoded = try? RegistrationBody.decode(
                 body, version: version, compressed: Zlib.isStream(body), receivedAt: WallTime(milliseconds: 0))
@@ -132,9 +132,9 @@ public final class RequestBook {
     }
 
     /// Bytes of one request.
-    public func size(of request: RequestID) -> Int { entries[Int(request)].count }
+    package func size(of request: RequestID) -> Int { entries[Int(request)].count }
     /// Bytes of its body.
-    public func bodySize(of request: RequestID) -> Int { entries[Int(request)].bodySize }
+    package func bodySize(of request: RequestID) -> Int { entries[Int(request)].bodySize }
     /// The whole frame, for tests and for those who send it themselves.
     func frame(_ request: RequestID) -> [UInt8] {
         [UInt8](entries[Int(request)].head) + [UInt8](entries[Int(request)].body)

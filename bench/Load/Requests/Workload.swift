@@ -2,7 +2,7 @@ import Basics
 import Remoting
 
 /// What is sent, by name.
-public enum Workload: String, CaseIterable, Codable, Sendable {
+package enum Workload: String, CaseIterable, Codable, Sendable {
     /// Unchanged full registrations: what every broker sends every 30 s.
     case heartbeat
     /// Full registrations of which some topics have changed.
@@ -26,32 +26,32 @@ public enum Workload: String, CaseIterable, Codable, Sendable {
 }
 
 /// Numbers of a workload.
-public struct WorkloadSettings: Hashable, Codable, Sendable {
+package struct WorkloadSettings: Hashable, Codable, Sendable {
     /// The brokers that send or are known.
-    public var fleet: Fleet
+    package var fleet: Fleet
     /// Topics that differ from one changed registration to the next; 0 changes only the DataVersion.
     package var changed = ChangedTopics.count(1)
     /// The same as a number.
     var changedTopics: Int { changed.among(fleet.topics) }
     /// Connections of clients that look up; brokers have one each.
-    public var clients = 8
+    package var clients = 8
     /// Other brokers that the server knows meanwhile.
-    public var bystanders: Fleet?
+    package var bystanders: Fleet?
     /// The topics that one more broker of `fleet` gets each second; nil for no such broker.
     package var newTopics: Double?
     /// What else is sent meanwhile.
-    public var beside: [Background] = []
+    package var beside: [Background] = []
 
     /// Requests at a steady rate, whose answers are checked and not timed.
-    public struct Background: Hashable, Codable, Sendable {
+    package struct Background: Hashable, Codable, Sendable {
         /// Which.
-        public var workload: Workload
+        package var workload: Workload
         /// Over all connections.
-        public var perSecond: Double
+        package var perSecond: Double
     }
 
     /// The defaults above.
-    public init(fleet: Fleet = Fleet()) { self.fleet = fleet }
+    package init(fleet: Fleet = Fleet()) { self.fleet = fleet }
 }
 
 extension Workload {
@@ -64,7 +64,7 @@ extension Workload {
     /// The new topics after which their broker leaves, and begins again.
     private static let newTopicLimit = 10_000
     /// The brokers that it has unless others are asked for.
-    public var usualFleet: Fleet {
+    package var usualFleet: Fleet {
         switch self {
         case .hit, .miss, .mix: Fleet(topics: 100, spread: 2)
         case .list, .light, .version, .churn: Fleet(topics: 100)
@@ -74,7 +74,7 @@ extension Workload {
     }
 
     /// Whether clients send it; brokers have a connection each.
-    public var isOfClients: Bool { [.hit, .miss, .list, .fleet].contains(self) }
+    package var isOfClients: Bool { [.hit, .miss, .list, .fleet].contains(self) }
 
     private var changesTables: Bool { self == .changed || self == .churn }
 
@@ -105,7 +105,7 @@ extension Workload {
     }
 
     /// Everything that this workload sends. The pace is one request at a time on each connection; see `Plan.paced`.
-    public func plan(_ settings: WorkloadSettings) -> Plan { plan(settings, growingAt: nil) }
+    package func plan(_ settings: WorkloadSettings) -> Plan { plan(settings, growingAt: nil) }
 
     /// - Parameter address: where the broker of `newTopics` answers probes.
     private func plan(_ settings: WorkloadSettings, growingAt address: String?) -> Plan {
@@ -185,7 +185,7 @@ extension Workload {
     }
 
     /// For people: what is sent, by how many.
-    public func title(_ settings: WorkloadSettings) -> String {
+    package func title(_ settings: WorkloadSettings) -> String {
         let fleet = settings.fleet
         var form = fleet.isCompressed ? ", compressed" : ""
         if fleet.header == .binary { form += ", binary header" }

@@ -1,11 +1,11 @@
 import ClusterConfiguration
 
 /// A workload that somebody has written down; bench/workloads has one with every key.
-public struct WorkloadFile {
+package struct WorkloadFile {
     /// What is measured.
-    public var workload: Workload
+    package var workload: Workload
     /// Its brokers, and what goes on beside it.
-    public var settings: WorkloadSettings
+    package var settings: WorkloadSettings
 
     private enum Key: String, SectionKey {
         case send, brokers, topics, spread, changed, clients, bystanders, compressed, binary, style, beside, newTopics
@@ -23,7 +23,7 @@ public struct WorkloadFile {
     /// Reads a YAML file; throws all its faults, each with its line.
     ///
     /// - Parameter topics: the option `--topics`, which replaces the file's number.
-    public static func read(_ path: String, topics: Int? = nil) throws(LoadError) -> WorkloadFile {
+    package static func read(_ path: String, topics: Int? = nil) throws(LoadError) -> WorkloadFile {
         do throws(ConfigurationErrors) {
             let bytes = try ConfigurationFile.read(path)
             return try ConfigurationFile.namingStrayCharacters(in: bytes, name: path) {

@@ -1,12 +1,12 @@
 import Glibc
 
 /// An executable file.
-public struct Program: Hashable, Sendable {
+package struct Program: Hashable, Sendable {
     /// An absolute or relative path.
-    public let path: String
+    package let path: String
 
     /// Names a file that must be there and executable.
-    public init(_ path: String) throws(LoadError) {
+    package init(_ path: String) throws(LoadError) {
         guard access(path, X_OK) == 0 else {
             throw LoadError(.usage, "\(path): \(String(cString: strerror(errno)))")
         }
@@ -14,7 +14,7 @@ public struct Program: Hashable, Sendable {
     }
 
     /// A program in the directory of this one, or else on `PATH`.
-    public static func sibling(_ name: String) throws(LoadError) -> Program {
+    package static func sibling(_ name: String) throws(LoadError) -> Program {
         var buffer = [CChar](repeating: 0, count: 4_096)
         let count = readlink("/proc/self/exe", &buffer, buffer.count - 1)
         let path = String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)

@@ -4,24 +4,24 @@ import Platform
 import Supervisor
 
 /// A server that is measured: one that runs already, or one started here and ended with `stop`.
-public final class ServerUnderTest {
+package final class ServerUnderTest {
     /// Where it listens.
-    public let address: Address
+    package let address: Address
     /// For people and files.
-    public private(set) var label: String
+    package private(set) var label: String
     /// Its process; nil when unknown, then there is neither CPU nor memory in the results.
-    public private(set) var process: pid_t?
+    package private(set) var process: pid_t?
     /// From the start of the process to the first answer; nil for a server that ran already.
-    public let startMilliseconds: Double?
+    package let startMilliseconds: Double?
 
     /// The other nodes, if it is a cluster, and the processes of all nodes as far as they are known.
-    public private(set) var others: [Address] = []
+    package private(set) var others: [Address] = []
     private(set) var processes: [pid_t] = []
     /// Whether the load uses TLS.
-    public private(set) var usesTLS = false
+    package private(set) var usesTLS = false
 
     /// Whether it is one server without TLS.
-    public var isPlain: Bool { others.isEmpty && !usesTLS }
+    package var isPlain: Bool { others.isEmpty && !usesTLS }
 
     /// Whether this program started it.
     var isStartedHere: Bool { folder != nil }
@@ -38,7 +38,7 @@ public final class ServerUnderTest {
     package var onLeftovers: (String) -> Void = { _ in }
 
     /// Sends the load over TLS, and says so in the label.
-    public func useTLS() { (usesTLS, label) = (true, label + ", TLS") }
+    package func useTLS() { (usesTLS, label) = (true, label + ", TLS") }
 
     /// Empty once they were ended: their pids may belong to others then.
     private var children: [ChildProcess]
@@ -66,7 +66,7 @@ public final class ServerUnderTest {
     }
 
     /// A server that runs already, Apache's or any other.
-    public static func running(
+    package static func running(
         at text: String, process: pid_t?, pinning: Pinning? = nil
     ) throws(LoadError) -> ServerUnderTest {
         guard let address = Address(text) else { throw LoadError(.usage, "'\(text)' is not a valid host:port") }
@@ -80,7 +80,7 @@ public final class ServerUnderTest {
     }
 
     /// The nodes of a cluster that runs already, with the process of each or of none.
-    public static func running(at texts: [String], processes: [pid_t], pinning: Pinning?) throws(LoadError)
+    package static func running(at texts: [String], processes: [pid_t], pinning: Pinning?) throws(LoadError)
         -> ServerUnderTest
     {
         var nodes: [ServerUnderTest] = []
@@ -95,7 +95,7 @@ public final class ServerUnderTest {
     }
 
     /// A cluster of our own nodes on free loopback ports. With `pinning`, all share the server's core.
-    public static func cluster(_ program: Program, nodes count: Int, gossip: String, pinning: Pinning?)
+    package static func cluster(_ program: Program, nodes count: Int, gossip: String, pinning: Pinning?)
         throws(LoadError) -> ServerUnderTest
     {
         try onFreePorts { () throws(LoadError) in
@@ -137,7 +137,7 @@ public final class ServerUnderTest {
     ///
     /// - Parameter gossip: nil runs `serve --listen`; otherwise the node runs with this mode of gossip beside one peer that
     ///   hears no broker.
-    public static func node(
+    package static func node(
         _ program: Program, gossip: String? = nil, pinning: Pinning? = nil
     ) throws(LoadError) -> ServerUnderTest {
         try onFreePorts { () throws(LoadError) in try startNode(program, gossip, pinning) }
@@ -177,7 +177,7 @@ public final class ServerUnderTest {
     /// A plain C server of bench/LimitServer.
     ///
     /// - Parameter body: what a canned answer carries; nil computes checksums instead.
-    public static func limit(
+    package static func limit(
         _ program: Program, canned body: [UInt8]?, pinning: Pinning? = nil
     ) throws(LoadError) -> ServerUnderTest {
         try onFreePorts { () throws(LoadError) in try startLimitServer(program, body, pinning) }
@@ -198,7 +198,7 @@ public final class ServerUnderTest {
     }
 
     /// What the server has used so far.
-    public func usage() -> ServerUsage? { process.flatMap(ServerUsage.read) }
+    package func usage() -> ServerUsage? { process.flatMap(ServerUsage.read) }
 
     /// Unregisters the plan's brokers, and deletes the topics that it has looked up. Call it before their connections
     /// close: otherwise a Hearsay node reports them as crashed for an hour, and gossip keeps them into the next workload.
@@ -229,7 +229,7 @@ public final class ServerUnderTest {
     }
 
     /// Ends what was started here, waits for it, and removes what it wrote.
-    public func stop() {
+    package func stop() {
         Self.end(children)
         children = []
         if let folder { TextFile.removeFolder(folder) }
@@ -326,7 +326,7 @@ public final class ServerUnderTest {
     }
 
     /// A loopback port that was free a moment ago.
-    public static func freeAddress() throws(LoadError) -> Address {
+    package static func freeAddress() throws(LoadError) -> Address {
         let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(descriptor) }
         var address = sockaddr_in()

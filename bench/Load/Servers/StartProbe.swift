@@ -3,12 +3,12 @@ import Glibc
 import Remoting
 
 /// Asks an address again and again until somebody answers: how long a server takes to start.
-public enum StartProbe {
+package enum StartProbe {
     /// Between two attempts.
     private static let pause: UInt32 = 200
 
     /// Nanoseconds from now to the first whole answer; nil when none came within the limit.
-    public static func firstAnswer(of address: Address, limit: Duration) -> Int64? {
+    package static func firstAnswer(of address: Address, limit: Duration) -> Int64? {
         firstAnswer(of: address, since: monotonicTime(), limit: limit)
     }
 

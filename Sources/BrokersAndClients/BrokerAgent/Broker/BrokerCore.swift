@@ -8,9 +8,9 @@ import Basics
 import Remoting
 
 /// A broker that real RocketMQ clients can use (protocol.md 7), in bounded memory and without a disk.
-public struct BrokerCore: Sendable {
+package struct BrokerCore: Sendable {
     /// Something the shell must do.
-    public enum Directive: Hashable, Sendable {
+    package enum Directive: Hashable, Sendable {
         /// Send a command to a client: an answer, or a request of ours.
         case send(to: UInt64, RemotingCommand)
         /// Topics were created, changed or deleted: register them.
@@ -26,20 +26,20 @@ public struct BrokerCore: Sendable {
     }
 
     /// Who this broker is.
-    public internal(set) var identity: BrokerIdentity
+    package internal(set) var identity: BrokerIdentity
     /// Its memory limits.
-    public let limits: BrokerLimits
+    package let limits: BrokerLimits
     /// How long a send waits for the slaves before it is answered with code 12. Below a client's 3 s.
     static let copyTimeout = Duration.seconds(2)
 
     /// Tells one life of the process from the next, so that slaves start afresh with a master that lost its memory.
     let incarnation: Int64
     /// The topics of this broker.
-    public internal(set) var topics: TopicTable
+    package internal(set) var topics: TopicTable
     /// The messages of this broker.
-    public internal(set) var messages: MessageStore
+    package internal(set) var messages: MessageStore
     /// The offsets of the consumer groups.
-    public internal(set) var offsets: OffsetTable
+    package internal(set) var offsets: OffsetTable
     var consumers: ConsumerGroups
     var producers: ConsumerGroups
     var groupSettings: GroupSettings
@@ -56,20 +56,20 @@ public struct BrokerCore: Sendable {
     var nextExpiry: Instant
     var nextOpaque: Int32 = 0
     /// What was done since the start, for status and the answer to 28.
-    public internal(set) var counters = Counters()
+    package internal(set) var counters = Counters()
 
     /// Totals since the start.
-    public struct Counters: Hashable, Sendable {
+    package struct Counters: Hashable, Sendable {
         /// Messages stored for producers.
-        public var stored: Int64 = 0
+        package var stored: Int64 = 0
         /// Messages handed to consumers.
-        public var delivered: Int64 = 0
+        package var delivered: Int64 = 0
         /// Messages copied from the master.
-        public var copied: Int64 = 0
+        package var copied: Int64 = 0
     }
 
     /// A broker with RocketMQ's own topics and no messages.
-    public init(
+    package init(
         identity: BrokerIdentity, topics: [TopicConfig] = [], autoCreateTopics: Bool = true,
         limits: BrokerLimits = BrokerLimits(), now: Instant, wallTime: WallTime
     ) {
@@ -92,12 +92,12 @@ public struct BrokerCore: Sendable {
     static let expiryPeriod = Duration.seconds(10)
 
     /// When `advance` is due at the latest.
-    public var nextDeadline: Instant {
+    package var nextDeadline: Instant {
         min(heldPulls.nextDeadline, copies.nextDeadline, delayed.next, nextExpiry, relay.nextDeadline)
     }
 
     /// Takes one request of a client, an admin tool or a slave.
-    public mutating func handle(
+    package mutating func handle(
         _ command: RemotingCommand, from connection: UInt64, at address: Address, now: Instant, wallTime: WallTime,
         directives: inout [Directive]
     ) {
@@ -110,7 +110,7 @@ public struct BrokerCore: Sendable {
     }
 
     /// A client's connection ended.
-    public mutating func connectionClosed(_ connection: UInt64, directives: inout [Directive]) {
+    package mutating func connectionClosed(_ connection: UInt64, directives: inout [Directive]) {
         heldPulls.connectionClosed(connection)
         for send in copies.detach(connection) { directives.append(.send(to: send.connection, send.answer)) }
         _ = producers.connectionClosed(connection)
@@ -118,7 +118,7 @@ public struct BrokerCore: Sendable {
     }
 
     /// Does what is due by now.
-    public mutating func advance(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
+    package mutating func advance(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         deliverDelayed(now: now, wallTime: wallTime, &directives)
         answerOverdueSends(now: now, &directives)
         while let pull = heldPulls.popOverdue(now: now) { answerWithoutWaiting(pull, &directives) }

@@ -1,18 +1,18 @@
 import Basics
 
 /// Who consumes (or produces) as a member of which group, as heartbeats tell it (protocol.md 7.9).
-public struct ConsumerGroups: Sendable {
+package struct ConsumerGroups: Sendable {
     /// A member is forgotten when silent for this long: four heartbeats, as RocketMQ does.
-    public static let memberTimeout = Duration.seconds(120)
+    package static let memberTimeout = Duration.seconds(120)
 
     /// One live client in one group.
-    public struct Member: Hashable, Sendable {
+    package struct Member: Hashable, Sendable {
         /// The client's own name: `ip@pid#n`.
-        public var clientID: String
+        package var clientID: String
         /// The connection its last heartbeat came over.
-        public var connection: UInt64
+        package var connection: UInt64
         /// When that was.
-        public var lastHeartbeat: Instant
+        package var lastHeartbeat: Instant
     }
 
     /// How a group consumes, according to its last heartbeat.
@@ -31,10 +31,10 @@ public struct ConsumerGroups: Sendable {
     private let limits: BrokerLimits
 
     /// No groups yet.
-    public init(limits: BrokerLimits) { self.limits = limits }
+    package init(limits: BrokerLimits) { self.limits = limits }
 
     /// Takes one group's part of a heartbeat; true when the group gained a member or its subscriptions changed.
-    public mutating func heartbeat(
+    package mutating func heartbeat(
         group name: String, clientID: String, subscriptions: [Subscription], from connection: UInt64, now: Instant
     ) -> Bool {
         guard groups[name] != nil || groups.count < limits.groups else { return false }
@@ -54,24 +54,24 @@ public struct ConsumerGroups: Sendable {
     }
 
     /// Removes one member; true when it was one.
-    public mutating func unregister(group name: String, clientID: String) -> Bool {
+    package mutating func unregister(group name: String, clientID: String) -> Bool {
         guard groups[name]?.members.removeValue(forKey: clientID) != nil else { return false }
         dropIfEmpty(name)
         return true
     }
 
     /// Removes the members whose last heartbeat came over a connection; gives the groups that lost one, sorted.
-    public mutating func connectionClosed(_ connection: UInt64) -> [String] {
+    package mutating func connectionClosed(_ connection: UInt64) -> [String] {
         removeMembers { $0.connection == connection }
     }
 
     /// Removes members that have been silent too long; gives the groups that lost one, sorted.
-    public mutating func expire(now: Instant) -> [String] {
+    package mutating func expire(now: Instant) -> [String] {
         removeMembers { now - $0.lastHeartbeat > ConsumerGroups.memberTimeout }
     }
 
     /// The live members of a group, by client id.
-    public func members(of group: String) -> [Member] {
+    package func members(of group: String) -> [Member] {
         (groups[group]?.members.values.map { $0 } ?? []).sorted { $0.clientID < $1.clientID }
     }
 
@@ -86,7 +86,7 @@ public struct ConsumerGroups: Sendable {
     }
 
     /// What a group subscribed of a topic; nil when no live member said so.
-    public func subscription(of group: String, to topic: String) -> Subscription? {
+    package func subscription(of group: String, to topic: String) -> Subscription? {
         groups[group]?.subscriptions[topic]
     }
 
@@ -96,7 +96,7 @@ public struct ConsumerGroups: Sendable {
     }
 
     /// The groups that subscribe a topic, sorted.
-    public func groups(subscribing topic: String) -> [String] {
+    package func groups(subscribing topic: String) -> [String] {
         groups.filter { $0.value.subscriptions[topic] != nil }.keys.sorted()
     }
 
@@ -117,18 +117,18 @@ public struct ConsumerGroups: Sendable {
 }
 
 /// What a consumer group wants of one topic.
-public struct Subscription: Hashable, Sendable {
+package struct Subscription: Hashable, Sendable {
     /// The topic's name.
-    public var topic: String
+    package var topic: String
     /// `*` or tags, as the client wrote them.
-    public var expression: String
+    package var expression: String
     /// `TAG` or `SQL92`.
-    public var expressionType: String
+    package var expressionType: String
     /// The client's clock when it subscribed, ms: a newer subscription replaces an older one.
-    public var version: Int64
+    package var version: Int64
 
     /// A subscription by tags, or another type.
-    public init(topic: String, expression: String = "*", expressionType: String = "TAG", version: Int64 = 0) {
+    package init(topic: String, expression: String = "*", expressionType: String = "TAG", version: Int64 = 0) {
         self.topic = topic
         self.expression = expression
         self.expressionType = expressionType

@@ -1,25 +1,25 @@
 import Basics
 
 /// One PULL_MESSAGE (11), read from its header.
-public struct PullRequest: Hashable, Sendable {
+package struct PullRequest: Hashable, Sendable {
     /// The connection to answer on.
-    public var connection: UInt64
+    package var connection: UInt64
     /// The request's `opaque`.
-    public var opaque: Int32
+    package var opaque: Int32
     /// The consumer group.
-    public var group: String
+    package var group: String
     /// The queue asked for.
-    public var queue: MessageQueueKey
+    package var queue: MessageQueueKey
     /// The first offset wanted.
-    public var offset: Int64
+    package var offset: Int64
     /// At most this many messages, at least 1.
-    public var maxMessages: Int
+    package var maxMessages: Int
     /// At most this many bytes, but always one message.
-    public var maxBytes: Int
+    package var maxBytes: Int
     /// Which messages.
-    public var filter: TagFilter
+    package var filter: TagFilter
     /// How long the broker may wait for a message; zero = it must answer at once.
-    public var suspension: Duration
+    package var suspension: Duration
 }
 
 /// Pulls that found nothing new and wait for the next message of their queue (long polling, protocol.md 7.11).

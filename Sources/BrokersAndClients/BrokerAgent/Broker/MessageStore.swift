@@ -6,17 +6,17 @@ import Basics
 import Remoting
 
 /// The stand-in broker's messages, within `BrokerLimits.messages` and `BrokerLimits.messageBytes`.
-public struct MessageStore: Sendable {
+package struct MessageStore: Sendable {
     /// The offsets a queue holds: `min` up to, not including, `max`. Both 0 for a queue that never had a message.
-    public struct Bounds: Hashable, Sendable {
+    package struct Bounds: Hashable, Sendable {
         /// The oldest message still there, or `max`.
-        public var min: Int64
+        package var min: Int64
         /// What the next message gets.
-        public var max: Int64
+        package var max: Int64
     }
 
     /// What a read found.
-    public enum ReadResult: Hashable, Sendable {
+    package enum ReadResult: Hashable, Sendable {
         /// `count` messages were appended to the output; go on at `next`.
         case found(count: Int, next: Int64)
         /// There are messages, but none that the filter wants; go on at `next`.
@@ -55,19 +55,19 @@ public struct MessageStore: Sendable {
     private let limits: BrokerLimits
 
     /// Messages held.
-    public private(set) var count = 0
+    package private(set) var count = 0
     /// Their size in the wire format.
-    public private(set) var bytes = 0
+    package private(set) var bytes = 0
     /// Where the next message begins in the commit log that a real broker would write; names messages (7.8 msgId).
-    public private(set) var commitLogEnd: Int64 = 0
+    package private(set) var commitLogEnd: Int64 = 0
 
     /// An empty store.
-    public init(limits: BrokerLimits) { self.limits = limits }
+    package init(limits: BrokerLimits) { self.limits = limits }
 
     /// Stores a new message; its `queueOffset` and `commitLogOffset` are assigned here.
     ///
     /// - Returns: the message as stored.
-    public mutating func append(_ message: StoredMessage) -> StoredMessage {
+    package mutating func append(_ message: StoredMessage) -> StoredMessage {
         var message = message
         message.queueOffset = bounds(of: message.queue).max
         message.commitLogOffset = commitLogEnd
@@ -79,7 +79,7 @@ public struct MessageStore: Sendable {
     ///
     /// One that is there already is ignored. A gap means that the master dropped what was between: the queue then
     /// starts anew at this message.
-    public mutating func appendCopy(_ message: StoredMessage) {
+    package mutating func appendCopy(_ message: StoredMessage) {
         let key = message.queue
         let bounds = bounds(of: key)
         if message.queueOffset < bounds.max, bounds.max > bounds.min { return }
@@ -88,7 +88,7 @@ public struct MessageStore: Sendable {
     }
 
     /// Empties one queue; its next message gets `offset`.
-    public mutating func restart(_ key: MessageQueueKey, at offset: Int64) {
+    package mutating func restart(_ key: MessageQueueKey, at offset: Int64) {
         let queue = queues[key] ?? Queue()
         for distance in 0..<queue.entries.count { forget(queue.entries[distance]) }
         if queue.entries.count > 0 { arrivals.removeAll { $0 == key } }
@@ -96,7 +96,7 @@ public struct MessageStore: Sendable {
     }
 
     /// Empties the store. The commit log goes on where it was.
-    public mutating func removeAll() {
+    package mutating func removeAll() {
         queues.removeAll()
         arrivals.removeAll()
         positions.removeAll()
@@ -105,7 +105,7 @@ public struct MessageStore: Sendable {
     }
 
     /// Forgets a deleted topic's messages.
-    public mutating func remove(topic: String) {
+    package mutating func remove(topic: String) {
         for key in queues.keys where key.topic == topic {
             restart(key, at: 0)
             queues[key] = nil
@@ -113,7 +113,7 @@ public struct MessageStore: Sendable {
     }
 
     /// What a queue holds.
-    public func bounds(of key: MessageQueueKey) -> Bounds {
+    package func bounds(of key: MessageQueueKey) -> Bounds {
         guard let queue = queues[key] else { return Bounds(min: 0, max: 0) }
         return Bounds(min: queue.min, max: queue.max)
     }
@@ -121,7 +121,7 @@ public struct MessageStore: Sendable {
     /// Appends messages from `offset` on to `output`, in the wire format of protocol.md 7.11.
     ///
     /// At most `maxMessages`; at most `maxBytes`, but always one.
-    public func read(
+    package func read(
         _ key: MessageQueueKey, from offset: Int64, maxMessages: Int, maxBytes: Int, filter: TagFilter,
         into output: inout ByteWriter
     ) -> ReadResult {
@@ -145,7 +145,7 @@ public struct MessageStore: Sendable {
     }
 
     /// The message that begins at this place of the commit log, if it is still held.
-    public func message(atCommitLogOffset offset: Int64) -> StoredMessage? {
+    package func message(atCommitLogOffset offset: Int64) -> StoredMessage? {
         guard let position = positions[offset], let queue = queues[position.queue] else { return nil }
         let encoded = queue.entries[Int(position.offset - queue.min)].encoded
         // What this store encoded, this store can decode.
@@ -156,7 +156,7 @@ public struct MessageStore: Sendable {
     }
 
     /// The offset of the first message stored at `timestamp` or later; `max` when there is none.
-    public func offset(in key: MessageQueueKey, storedAtOrAfter timestamp: WallTime) -> Int64 {
+    package func offset(in key: MessageQueueKey, storedAtOrAfter timestamp: WallTime) -> Int64 {
         guard let queue = queues[key] else { return 0 }
         var low = 0
         var high = queue.entries.count
@@ -175,10 +175,12 @@ public struct MessageStore: Sendable {
     }
 
     /// When the newest message of a queue was stored; nil for an empty one.
-    public func lastStoreTimestamp(of key: MessageQueueKey) -> WallTime? { queues[key]?.entries.last?.storeTimestamp }
+    package func lastStoreTimestamp(of key: MessageQueueKey) -> WallTime? { queues[key]?.entries.last?.storeTimestamp }
 
     /// When the oldest message of a queue was stored; nil for an empty one.
-    public func firstStoreTimestamp(of key: MessageQueueKey) -> WallTime? { queues[key]?.entries.first?.storeTimestamp }
+    package func firstStoreTimestamp(of key: MessageQueueKey) -> WallTime? {
+        queues[key]?.entries.first?.storeTimestamp
+    }
 
     private mutating func store(_ message: StoredMessage) {
         let key = message.queue

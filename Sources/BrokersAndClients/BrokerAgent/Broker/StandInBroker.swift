@@ -6,30 +6,30 @@ import Remoting
 import RemotingTransport
 
 /// A broker for demonstrations and experiments: real clients can use it, and it stores nothing on disk.
-public final class StandInBroker {
+package final class StandInBroker {
     /// How to set one up.
-    public struct Options: Sendable {
+    package struct Options: Sendable {
         /// Who it is. A port of 0 is replaced by the one the system chose.
-        public var identity: BrokerIdentity
+        package var identity: BrokerIdentity
         /// Where it listens; nil = at the identity's address.
-        public var listenAddress: Address?
+        package var listenAddress: Address?
         /// Every NameServer; none makes a broker that clients cannot find.
-        public var nameServers: [Address]
+        package var nameServers: [Address]
         /// The rhythm of registering.
-        public var timings = RegistrationTimings()
+        package var timings = RegistrationTimings()
         /// Topics besides RocketMQ's own.
-        public var topics: [TopicConfig] = []
+        package var topics: [TopicConfig] = []
         /// Whether a send to an unknown topic creates it. Default true, as RocketMQ's.
-        public var autoCreateTopics = true
+        package var autoCreateTopics = true
         /// Memory limits.
-        public var limits = BrokerLimits()
+        package var limits = BrokerLimits()
         /// Signs each request to NameServers; nil = they are not signed.
-        public var sign: RequestSigner?
+        package var sign: RequestSigner?
         /// Decides the jitter of retries.
-        public var seed: UInt64
+        package var seed: UInt64
 
         /// A broker with the default rhythm and limits and no topics of its own.
-        public init(identity: BrokerIdentity, nameServers: [Address], seed: UInt64) {
+        package init(identity: BrokerIdentity, nameServers: [Address], seed: UInt64) {
             self.identity = identity
             self.nameServers = nameServers
             self.seed = seed
@@ -37,7 +37,7 @@ public final class StandInBroker {
     }
 
     /// Something an operator wants to see.
-    public enum Event: Hashable, Sendable {
+    package enum Event: Hashable, Sendable {
         /// A NameServer's phase changed.
         case nameServer(RegistrationAgent.Change)
         /// The NameServers name another master, or none.
@@ -49,9 +49,9 @@ public final class StandInBroker {
     }
 
     /// Who it is, with its real port.
-    public private(set) var identity: BrokerIdentity
+    package private(set) var identity: BrokerIdentity
     /// Called for each event, on the loop's thread.
-    public var onEvent: ((Event) -> Void)?
+    package var onEvent: ((Event) -> Void)?
 
     package var condition: BrokerCondition {
         get { core.condition }
@@ -70,7 +70,7 @@ public final class StandInBroker {
     private var isStopping = false
 
     /// Listens at once; registers after `start`.
-    public init(platform: any Platform, options: Options) throws(PlatformError) {
+    package init(platform: any Platform, options: Options) throws(PlatformError) {
         self.platform = platform
         port = Port()
         server = try RemotingServer(
@@ -91,18 +91,18 @@ public final class StandInBroker {
     }
 
     /// The NameServers with what is known about each.
-    public var nameServers: [(address: Address, state: NameServerState)] {
+    package var nameServers: [(address: Address, state: NameServerState)] {
         Array(zip(agent.nameServers, agent.states))
     }
 
     /// Totals since the start.
-    public var counters: BrokerCore.Counters { core.counters }
+    package var counters: BrokerCore.Counters { core.counters }
 
     /// Whether this slave follows its master now.
-    public var isCopying: Bool { copy.isCopying }
+    package var isCopying: Bool { copy.isCopying }
 
     /// Registers everywhere, from now on.
-    public func start() {
+    package func start() {
         agent.onChange = { [weak self] change in self?.onEvent?(.nameServer(change)) }
         agent.onMasterChange = { [weak self] address in self?.masterChanged(address) }
         agent.start()
@@ -125,7 +125,7 @@ public final class StandInBroker {
     }
 
     /// Unregisters everywhere, closes the port, and then calls back; bounded by the timings' unregisterTimeout.
-    public func stop(_ completion: @escaping () -> Void) {
+    package func stop(_ completion: @escaping () -> Void) {
         isStopping = true
         agent.stop { [self] in
             timer.cancel()

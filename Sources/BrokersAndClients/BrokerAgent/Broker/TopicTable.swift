@@ -2,9 +2,9 @@ import Basics
 import Remoting
 
 /// The topics of one broker and the DataVersion that says which state of them a registration carries.
-public struct TopicTable: Sendable {
+package struct TopicTable: Sendable {
     /// The topic whose queue number and perm new topics inherit (protocol.md 6.8).
-    public static let defaultTopic = "TBW102"
+    package static let defaultTopic = "TBW102"
     /// Where delayed messages wait.
     static let scheduleTopic = "SCHEDULE_TOPIC_XXXX"
     /// Where half messages of transactions wait.
@@ -14,10 +14,10 @@ public struct TopicTable: Sendable {
     private let limit: Int
     private let systemTopics: Set<String>
     /// Increased by every change.
-    public private(set) var dataVersion: DataVersion
+    package private(set) var dataVersion: DataVersion
 
     /// The topics a fresh v5 broker registers (protocol.md 6.8); without TBW102 nothing can be created by sending.
-    public init(identity: BrokerIdentity, autoCreateTopics: Bool = true, limit: Int, wallTime: WallTime) {
+    package init(identity: BrokerIdentity, autoCreateTopics: Bool = true, limit: Int, wallTime: WallTime) {
         let (cluster, broker) = (identity.cluster, identity.name)
         let fresh: [(String, Int32, Int32)] = [
             ("SELF_TEST_TOPIC", 1, 6), (TopicTable.defaultTopic, 8, 7), ("BenchmarkTest", 1_024, 6), (cluster, 16, 7),
@@ -34,19 +34,19 @@ public struct TopicTable: Sendable {
     }
 
     /// All topics, sorted by name.
-    public var all: [TopicConfig] { topics.values.sorted { $0.topicName < $1.topicName } }
+    package var all: [TopicConfig] { topics.values.sorted { $0.topicName < $1.topicName } }
 
     /// How many there are.
-    public var count: Int { topics.count }
+    package var count: Int { topics.count }
 
     /// One topic, if it exists.
-    public subscript(name: String) -> TopicConfig? { topics[name] }
+    package subscript(name: String) -> TopicConfig? { topics[name] }
 
     /// Whether it is one of RocketMQ's own (protocol.md 6.8), which a slave has by itself.
-    public func isSystem(_ name: String) -> Bool { systemTopics.contains(name) }
+    package func isSystem(_ name: String) -> Bool { systemTopics.contains(name) }
 
     /// Creates or replaces a topic; false when it is the same already, or there is no room for a new one.
-    public mutating func put(_ topic: TopicConfig, wallTime: WallTime) -> Bool {
+    package mutating func put(_ topic: TopicConfig, wallTime: WallTime) -> Bool {
         guard topics[topic.topicName] != topic, topics[topic.topicName] != nil || topics.count < limit else {
             return false
         }
@@ -58,7 +58,7 @@ public struct TopicTable: Sendable {
     /// Creates a topic for a send as RocketMQ does: it inherits from `source`, if that topic's perm allows it.
     ///
     /// - Returns: the new topic; nil when it must be created by an administrator.
-    public mutating func create(
+    package mutating func create(
         _ name: String, inheritingFrom source: String, queues: Int32, wallTime: WallTime
     ) -> TopicConfig? {
         guard let parent = topics[source], parent.perm & PermissionBits.inherit != 0 else { return nil }
@@ -68,7 +68,7 @@ public struct TopicTable: Sendable {
     }
 
     /// Deletes a topic; false when there is none.
-    public mutating func remove(_ name: String, wallTime: WallTime) -> Bool {
+    package mutating func remove(_ name: String, wallTime: WallTime) -> Bool {
         guard topics.removeValue(forKey: name) != nil else { return false }
         advance(wallTime)
         return true
@@ -77,7 +77,7 @@ public struct TopicTable: Sendable {
     /// Takes the master's topics over, with its DataVersion.
     ///
     /// - Returns: the names that changed or are gone, sorted.
-    public mutating func replace(with copies: [TopicConfig], dataVersion: DataVersion) -> [String] {
+    package mutating func replace(with copies: [TopicConfig], dataVersion: DataVersion) -> [String] {
         var wanted: [String: TopicConfig] = [:]
         for topic in copies.prefix(limit) { wanted[topic.topicName] = topic }
         let changed = Set(topics.keys).union(wanted.keys).filter { topics[$0] != wanted[$0] }
@@ -94,7 +94,7 @@ public struct TopicTable: Sendable {
 
 extension TopicConfig {
     /// A readable and writable topic.
-    public init(_ name: String, readQueues: Int32, writeQueues: Int32) {
+    package init(_ name: String, readQueues: Int32, writeQueues: Int32) {
         self.init(name, queues: readQueues)
         writeQueueNums = writeQueues
     }

@@ -9,23 +9,23 @@ import RemotingTransport
 /// Keeps one broker registered with every NameServer, and does on these connections what RocketMQ's brokers do.
 ///
 /// Usable by any broker, not only the stand-in.
-public final class RegistrationAgent {
+package final class RegistrationAgent {
     /// One NameServer's phase changed.
-    public struct Change: Hashable, Sendable {
+    package struct Change: Hashable, Sendable {
         /// The NameServer.
-        public var nameServer: Address
+        package var nameServer: Address
         /// Where the broker stood before.
-        public var from: NameServerState.Phase
+        package var from: NameServerState.Phase
         /// Where it stands now, with the reason of the last failure.
-        public var state: NameServerState
+        package var state: NameServerState
     }
 
     /// The NameServers, in the order of `states`.
-    public let nameServers: [Address]
+    package let nameServers: [Address]
     /// Called on every change of a NameServer's phase.
-    public var onChange: ((Change) -> Void)?
+    package var onChange: ((Change) -> Void)?
     /// Called when the NameServers name another master, or none any more (slaves only).
-    public var onMasterChange: ((Address?) -> Void)?
+    package var onMasterChange: ((Address?) -> Void)?
 
     private let platform: any Platform
     private let topics: () -> TopicTable
@@ -47,7 +47,7 @@ public final class RegistrationAgent {
     ///   - seed: decides which NameServer is asked for the cluster's brokers.
     ///   - sign: signs each request; nil = they are not signed.
     ///   - topics: the broker's topics at the time of a registration.
-    public init(
+    package init(
         platform: any Platform, identity: BrokerIdentity, nameServers: [Address], timings: RegistrationTimings,
         seed: UInt64, sign: RequestSigner? = nil, topics: @escaping () -> TopicTable
     ) {
@@ -76,13 +76,13 @@ public final class RegistrationAgent {
     }
 
     /// What is known about each NameServer, in the order of `nameServers`.
-    public var states: [NameServerState] { schedule.states }
+    package var states: [NameServerState] { schedule.states }
 
     /// Registers with all NameServers, from now on.
-    public func start() { take(.started) }
+    package func start() { take(.started) }
 
     /// Topics were created or changed; their table has a new DataVersion already.
-    public func topicsChanged(_ names: [String]) { take(.topicsChanged(names)) }
+    package func topicsChanged(_ names: [String]) { take(.topicsChanged(names)) }
 
     /// Registers all topics at once under another broker id, over the same connections, as after an election.
     package func changeRole(to brokerID: Int64) {
@@ -93,7 +93,7 @@ public final class RegistrationAgent {
     }
 
     /// Unregisters from all NameServers and then calls back, after `RegistrationTimings.unregisterTimeout` at the latest.
-    public func stop(_ completion: @escaping () -> Void) {
+    package func stop(_ completion: @escaping () -> Void) {
         onStopped = completion
         take(.stopRequested)
     }

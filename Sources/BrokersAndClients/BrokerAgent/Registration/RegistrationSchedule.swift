@@ -10,9 +10,9 @@
 import Basics
 
 /// The decisions of a broker about its connections to NameServers (protocol.md 6.2, 6.3, 6.5, 6.7).
-public struct RegistrationSchedule: Sendable {
+package struct RegistrationSchedule: Sendable {
     /// Something that happened.
-    public enum Event: Hashable, Sendable {
+    package enum Event: Hashable, Sendable {
         /// The broker is ready: register everywhere. Once, first.
         case started
         /// A deadline (`nextDeadline`) may have passed.
@@ -36,16 +36,16 @@ public struct RegistrationSchedule: Sendable {
     }
 
     /// A NameServer's answer with code 0.
-    public struct Acceptance: Hashable, Sendable {
+    package struct Acceptance: Hashable, Sendable {
         /// The master's address; only slaves are told (protocol.md 2.5 step 13).
-        public var masterAddress: String?
+        package var masterAddress: String?
 
         /// An answer, with the master's address if it carried one.
-        public init(masterAddress: String? = nil) { self.masterAddress = masterAddress }
+        package init(masterAddress: String? = nil) { self.masterAddress = masterAddress }
     }
 
     /// How much a registration carries.
-    public enum Kind: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
         /// Every topic.
         case full
         /// Only these topics, sorted: allowed only where a full registration was accepted (guard of 2.5 step 7).
@@ -53,7 +53,7 @@ public struct RegistrationSchedule: Sendable {
     }
 
     /// Something the shell must do.
-    public enum Directive: Hashable, Sendable {
+    package enum Directive: Hashable, Sendable {
         /// Send REGISTER_BROKER (103), built now, and answer with the same `attempt`.
         case register(server: Int, attempt: UInt64, Kind)
         /// Send a light heartbeat (904), oneway.
@@ -90,9 +90,9 @@ public struct RegistrationSchedule: Sendable {
     }
 
     /// The rhythm.
-    public let timings: RegistrationTimings
+    package let timings: RegistrationTimings
     /// The master's address as the NameServers tell it; nil for a master, and while none knows it.
-    public private(set) var masterAddress: String?
+    package private(set) var masterAddress: String?
 
     private var servers: [Server]
     private var attempts: UInt64 = 0
@@ -112,14 +112,14 @@ public struct RegistrationSchedule: Sendable {
     /// A schedule for NameServers numbered 0 to `serverCount` - 1.
     ///
     /// - Parameter isSlave: whether it copies a master's tables on the same thread.
-    public init(serverCount: Int, timings: RegistrationTimings, isSlave: Bool = false) {
+    package init(serverCount: Int, timings: RegistrationTimings, isSlave: Bool = false) {
         self.timings = timings
         questions = isSlave ? MasterQuestions(of: timings.release) : nil
         servers = Array(repeating: Server(), count: serverCount)
     }
 
     /// What is known about each NameServer, in their order.
-    public var states: [NameServerState] {
+    package var states: [NameServerState] {
         let due = stopDeadline == nil ? thread.due(.register) : nil
         return servers.map { server in
             var state = server.state
@@ -129,7 +129,7 @@ public struct RegistrationSchedule: Sendable {
     }
 
     /// When `tick` is due at the latest.
-    public var nextDeadline: Instant {
+    package var nextDeadline: Instant {
         if isFinished { return .distantFuture }
         if let stopDeadline { return stopDeadline }
         var earliest = min(thread.nextDeadline, taskDeadline)
@@ -141,7 +141,7 @@ public struct RegistrationSchedule: Sendable {
     }
 
     /// Takes one event and appends what must be done.
-    public mutating func handle(
+    package mutating func handle(
         _ event: Event, now: Instant, random: inout some RandomNumberGenerator, directives: inout [Directive]
     ) {
         if isFinished { return }

@@ -3,25 +3,25 @@ import Basics
 /// The rhythm and the limits of registering with NameServers (protocol.md 4.10, 6.2, 6.3, 6.7).
 ///
 /// With a shorter period than RocketMQ's 30 s, as experiments have it, everything else is shorter in proportion.
-public struct RegistrationTimings: Hashable, Sendable {
+package struct RegistrationTimings: Hashable, Sendable {
     /// Whose brokers' rhythm it is: `BrokerIdentity.release`.
-    public var release: BrokerRelease
+    package var release: BrokerRelease
     /// From one full registration to the next, above zero. Default 30 s, as RocketMQ's.
-    public var period: Duration
+    package var period: Duration
     /// From one light heartbeat (904) to the next while registered; nil, the default, sends none.
-    public var heartbeatPeriod: Duration?
+    package var heartbeatPeriod: Duration?
     /// How long one registration may take before its connection is closed. Default 24 s, with release 4 6 s.
-    public var answerTimeout: Duration
+    package var answerTimeout: Duration
     /// How long all unregistrations together may take at shutdown, in parallel. Default 3 s, RocketMQ's limit for one.
-    public var unregisterTimeout: Duration
+    package var unregisterTimeout: Duration
     /// Topics that may wait for one incremental registration; more make it a full one, which is then no larger.
-    public var incrementalTopicLimit: Int
+    package var incrementalTopicLimit: Int
     private var timeScale = 1
 
     /// RocketMQ's rhythm.
     ///
     /// - Parameter answerTimeout: nil = the release's own, in proportion to `period`.
-    public init(
+    package init(
         release: BrokerRelease = .v5, period: Duration = RegistrationTimings.standardPeriod,
         heartbeatPeriod: Duration? = nil, answerTimeout: Duration? = nil, unregisterTimeout: Duration = .seconds(3),
         incrementalTopicLimit: Int = 100
@@ -44,12 +44,12 @@ public struct RegistrationTimings: Hashable, Sendable {
     }
 
     /// The timings of a cluster whose brokers register every `period`.
-    public static func scaled(to period: Duration, release: BrokerRelease = .v5) -> RegistrationTimings {
+    package static func scaled(to period: Duration, release: BrokerRelease = .v5) -> RegistrationTimings {
         RegistrationTimings(release: release, period: period)
     }
 
     /// RocketMQ's `registerNameServerPeriod`.
-    public static let standardPeriod = Duration.seconds(30)
+    package static let standardPeriod = Duration.seconds(30)
     /// `speedUp` makes no time shorter than this, because a busy host delays answers. It is 3 s at a scale of 10.
     private static let shortestScaled = Duration.milliseconds(300)
     private var standardAnswerTimeout: Duration {

@@ -9,9 +9,9 @@ import Basics
 import Remoting
 
 /// The decisions of a slave about copying its master; pure, over the slave's own `BrokerCore`.
-public struct MasterCopy: Sendable {
+package struct MasterCopy: Sendable {
     /// What a slave asks.
-    public enum Question: Hashable, Sendable {
+    package enum Question: Hashable, Sendable {
         /// GET_ALL_TOPIC_CONFIG (21).
         case topics
         /// GET_ALL_CONSUMER_OFFSET (43).
@@ -21,7 +21,7 @@ public struct MasterCopy: Sendable {
     }
 
     /// Something the shell must do.
-    public enum Directive: Hashable, Sendable {
+    package enum Directive: Hashable, Sendable {
         /// Use a connection to this address from now on; nil = none. An earlier one ends.
         case connect(Address?)
         /// Send a request on that connection and report the answer with the same `life`.
@@ -45,9 +45,9 @@ public struct MasterCopy: Sendable {
     static let retryLimit = Duration.seconds(5)
 
     /// Where the master is; nil while unknown.
-    public private(set) var master: Address?
+    package private(set) var master: Address?
     /// Whether the master has answered since the last failure.
-    public private(set) var isCopying = false
+    package private(set) var isCopying = false
 
     private var life: UInt64 = 0
     private var failures = 0
@@ -61,13 +61,13 @@ public struct MasterCopy: Sendable {
     private var nextOffsets = Instant.distantFuture
 
     /// Follows nobody yet.
-    public init() {}
+    package init() {}
 
     /// When `tick` is due at the latest.
-    public var nextDeadline: Instant { min(nextAttach ?? .distantFuture, nextTopics, nextOffsets) }
+    package var nextDeadline: Instant { min(nextAttach ?? .distantFuture, nextTopics, nextOffsets) }
 
     /// The NameServers named another master, or none.
-    public mutating func follow(_ address: Address?, now: Instant, directives: inout [Directive]) {
+    package mutating func follow(_ address: Address?, now: Instant, directives: inout [Directive]) {
         guard address != master else { return }
         leave(reason: "the NameServers report \(address.map { "\($0)" } ?? "no master")", &directives)
         master = address
@@ -78,14 +78,14 @@ public struct MasterCopy: Sendable {
     }
 
     /// The master says that its topics changed.
-    public mutating func topicsHinted(now: Instant, directives: inout [Directive]) {
+    package mutating func topicsHinted(now: Instant, directives: inout [Directive]) {
         guard isCopying else { return }
         nextTopics = now
         tick(now: now, directives: &directives)
     }
 
     /// The connection ended. Questions that were open have been answered with a failure by then.
-    public mutating func connectionClosed(
+    package mutating func connectionClosed(
         reason: String, now: Instant, random: inout some RandomNumberGenerator, directives: inout [Directive]
     ) {
         guard master != nil, nextAttach == nil else { return }
@@ -93,7 +93,7 @@ public struct MasterCopy: Sendable {
     }
 
     /// Asks what is due by now.
-    public mutating func tick(now: Instant, directives: inout [Directive]) {
+    package mutating func tick(now: Instant, directives: inout [Directive]) {
         if let due = nextAttach, due <= now {
             nextAttach = nil
             attach(now: now, &directives)
@@ -110,7 +110,7 @@ public struct MasterCopy: Sendable {
     }
 
     /// Takes the answer to a question, or the reason why there is none.
-    public mutating func answered(
+    package mutating func answered(
         _ question: Question, life: UInt64, _ result: Result<RemotingCommand, RegistrationFailure>,
         broker: inout BrokerCore, now: Instant, wallTime: WallTime, random: inout some RandomNumberGenerator,
         directives: inout [Directive]

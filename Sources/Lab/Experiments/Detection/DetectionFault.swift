@@ -1,7 +1,7 @@
 import Basics
 
 /// Something that kills a broker, or only looks as if it did: what `hearsay experiment detection` plays.
-public enum DetectionFault: String, Hashable, Sendable, CaseIterable, Codable {
+package enum DetectionFault: String, Hashable, Sendable, CaseIterable, Codable {
     /// A broker's machine loses power.
     case powerLoss = "power-loss"
     /// A broker's process is killed.
@@ -38,7 +38,7 @@ public enum DetectionFault: String, Hashable, Sendable, CaseIterable, Codable {
     case variedPause = "vm-pause"
 
     /// What happens, in a few words.
-    public var title: String {
+    package var title: String {
         switch self {
         case .powerLoss: "a broker's host loses power"
         case .killed: "a broker is killed"
@@ -70,7 +70,7 @@ public enum DetectionFault: String, Hashable, Sendable, CaseIterable, Codable {
     }
 
     /// Whether a broker dies of it.
-    public var isDeadly: Bool {
+    package var isDeadly: Bool {
         switch self {
         case .powerLoss, .killed, .hung, .nodeAndBroker: true
         default: false
@@ -79,23 +79,23 @@ public enum DetectionFault: String, Hashable, Sendable, CaseIterable, Codable {
 }
 
 /// One run of a fault.
-public struct DetectionJob: Hashable, Sendable {
+package struct DetectionJob: Hashable, Sendable {
     /// What happens.
-    public var fault: DetectionFault
+    package var fault: DetectionFault
     /// How the nodes run.
-    public var mode: Arm
+    package var mode: Arm
     /// From 1; decides the moment of the fault together with the seed.
-    public var run: Int
+    package var run: Int
     /// What else it depends on.
-    public var setting: DetectionSetting
+    package var setting: DetectionSetting
 
     /// A run.
-    public init(_ fault: DetectionFault, in mode: Arm, run: Int, setting: DetectionSetting) {
+    package init(_ fault: DetectionFault, in mode: Arm, run: Int, setting: DetectionSetting) {
         (self.fault, self.mode, self.run, self.setting) = (fault, mode, run, setting)
     }
 
     /// The run that a record is of.
-    public init(_ record: DetectionRecord) {
+    package init(_ record: DetectionRecord) {
         var setting = DetectionSetting()
         setting.timeout = .seconds(record.timeout)
         setting.heartbeat = .seconds(record.heartbeat)
@@ -105,25 +105,25 @@ public struct DetectionJob: Hashable, Sendable {
     }
 
     /// A word for files and progress lines.
-    public var name: String {
+    package var name: String {
         let rule = setting.timeout == DetectionSetting().timeout ? "" : "-\(setting.timeout.components.seconds)s"
         return "\(fault.rawValue)-\(mode.rawValue)\(rule)-\(run)"
     }
 }
 
 /// What else a run of a fault depends on.
-public struct DetectionSetting: Hashable, Sendable {
+package struct DetectionSetting: Hashable, Sendable {
     /// After how long a silence RocketMQ's rule removes a broker, in whole seconds. Default 120 s, as RocketMQ's.
-    public var timeout = Duration.seconds(120)
+    package var timeout = Duration.seconds(120)
     /// How often brokers register, in whole seconds. Default 30 s, as RocketMQ's.
-    public var heartbeat = Duration.seconds(30)
+    package var heartbeat = Duration.seconds(30)
     /// `gossip.unreachableAfter` in seconds; nil for its default.
-    public var unreachableAfter: Int?
+    package var unreachableAfter: Int?
     /// Decides what chance decides, together with the number of the run.
-    public var seed: UInt64 = 1
+    package var seed: UInt64 = 1
 
     /// RocketMQ's timings.
-    public init() {}
+    package init() {}
 }
 
 // MARK: - The scenario of one run

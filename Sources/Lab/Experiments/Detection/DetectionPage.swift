@@ -1,12 +1,12 @@
 /// The figures as one HTML file that needs nothing else: the picture, and the table behind it.
-public enum DetectionPage {
+package enum DetectionPage {
     /// - Parameters:
     ///   - summaries: what the table shows.
     ///   - picture: nil = there is none, as after runs on real processes.
     ///   - facts: program, machine and what was run, a phrase each.
     ///   - command: repeats the runs.
     ///   - dataFile: the name of the file with `DetectionPicture.csv`, beside the page.
-    public static func page(
+    package static func page(
         _ summaries: [DetectionSummary], picture: DetectionPicture?, facts: [String], command: String, dataFile: String
     ) -> String {
         let columns =

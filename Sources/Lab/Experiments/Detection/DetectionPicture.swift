@@ -5,7 +5,7 @@ import TerminalText
 ///
 /// Each detector's own threshold is swept: the heartbeat timeout in `stock` and `off`, and `gossip.unreachableAfter` in `protect`
 /// and `replicate`. Detectors are compared at equal false-removal rates, because any of them is fast with a short threshold.
-public struct DetectionPicture {
+package struct DetectionPicture {
     /// How often a live broker left the routes of a running node.
     struct Rate {
         let removals: Int
@@ -92,7 +92,7 @@ public struct DetectionPicture {
     /// The runs that the picture needs: for `stock`, `off`, and those of `modes` that exclude brokers.
     ///
     /// - Parameter runs: of each fault, for each point.
-    public static func jobs(modes: [Arm], runs: ClosedRange<Int>, seed: UInt64) -> [DetectionJob] {
+    package static func jobs(modes: [Arm], runs: ClosedRange<Int>, seed: UInt64) -> [DetectionJob] {
         detectors(modes).flatMap { mode -> [DetectionJob] in
             thresholds.flatMap { settings(mode, threshold: $0, seed: seed) }.flatMap { setting in
                 ([death] + outages).flatMap { fault in
@@ -103,7 +103,7 @@ public struct DetectionPicture {
     }
 
     /// A point needs at least one death and one outage among the records, which must share one seed.
-    public init(_ records: [DetectionRecord]) {
+    package init(_ records: [DetectionRecord]) {
         let seed = records.first?.seed ?? 1
         func point(_ mode: Arm, _ setting: DetectionSetting) -> Point? {
             let own = records.filter { $0.mode == mode && DetectionJob($0).setting == setting }
@@ -167,7 +167,7 @@ public struct DetectionPicture {
     }
 
     /// The two main tables, for a terminal.
-    public var lines: [String] {
+    package var lines: [String] {
         func lines(_ title: String, _ rows: [[String]]) -> [String] {
             var table = TextTable(rows[0].map { .left($0) })
             for row in rows.dropFirst() { table.add(row) }
@@ -178,7 +178,7 @@ public struct DetectionPicture {
     }
 
     /// One line for each run.
-    public static func csv(_ records: [DetectionRecord]) -> String {
+    package static func csv(_ records: [DetectionRecord]) -> String {
         let lines = records.map { record -> String in
             let numbers: [Int?] = [
                 record.run, record.timeout, record.heartbeat, record.unreachableAfter, record.outage,

@@ -1,42 +1,42 @@
 /// What came of one run of a fault: who lived, held against what nodes answered. Times are seconds.
-public struct DetectionRecord: Hashable, Sendable, Codable {
+package struct DetectionRecord: Hashable, Sendable, Codable {
     /// Where it ran.
-    public var driver: DriverKind
+    package var driver: DriverKind
     /// How the nodes ran.
-    public var mode: Arm
+    package var mode: Arm
     /// After how long a silence RocketMQ's rule removes a broker.
-    public var timeout: Int
+    package var timeout: Int
     /// How often brokers registered.
-    public var heartbeat: Int
+    package var heartbeat: Int
     /// What happened.
-    public var fault: DetectionFault
+    package var fault: DetectionFault
     /// Its number, from 1; the same number is the same moment in every mode.
-    public var run: Int
+    package var run: Int
     /// Together with the number, decides what chance decides.
-    public var seed: UInt64
+    package var seed: UInt64
     /// For each death of a broker, how long after it a running node's routes still named the broker.
-    public var served: [Double]
+    package var served: [Double]
     /// For each living broker that was missing from the routes of any running node, how long it was.
-    public var missing: [Double]
+    package var missing: [Double]
     /// Of `missing`, summed: what no long silence excuses.
-    public var unexcused: Double
+    package var unexcused: Double
     /// Messages given up in the two minutes after a death; nil when nobody sent.
-    public var sendsFailed: Int?
+    package var sendsFailed: Int?
     /// Those taken only at a second or later try.
-    public var sendsRepeated: Int?
+    package var sendsRepeated: Int?
     /// What the driver could not do as it should, a sentence each.
-    public var notes: [String] = []
+    package var notes: [String] = []
     /// `gossip.unreachableAfter`, if it was set.
-    public var unreachableAfter: Int?
+    package var unreachableAfter: Int?
     /// The length of the outage, for the faults whose length varies by run.
-    public var outage: Int?
+    package var outage: Int?
     /// Mean traffic of registrations, probes and gossip in the whole cluster; simulated runs only.
-    public var bytesPerSecond: Int?
+    package var bytesPerSecond: Int?
     /// Nil in records of earlier releases, whose mode `off` is what `stock` is now.
     var format: Int? = 2
 
     /// The record with its mode named by what it ran.
-    public var current: DetectionRecord {
+    package var current: DetectionRecord {
         var record = self
         if format == nil, mode == .off { record.mode = .stock }
         return record

@@ -5,9 +5,9 @@
 import Basics
 
 /// Runs faults, one run at a time.
-public struct DetectionStudy: Sendable {
+package struct DetectionStudy: Sendable {
     /// Where: `simulated` or `netns`.
-    public var driver: DriverKind
+    package var driver: DriverKind
     private let executable: String
     private let workDirectory: String
 
@@ -17,14 +17,14 @@ public struct DetectionStudy: Sendable {
     /// - Parameters:
     ///   - executable: the path of `hearsay`, for real processes.
     ///   - workDirectory: where their files and outputs go while they run, and stay when a run fails.
-    public init(driver: DriverKind, executable: String, workDirectory: String) {
+    package init(driver: DriverKind, executable: String, workDirectory: String) {
         (self.driver, self.executable, self.workDirectory) = (driver, executable, workDirectory)
     }
 
     /// Runs one fault once. With real processes this takes minutes, and signals and children of this process over.
     ///
     /// - Throws: why it did not come to its end.
-    public func run(_ job: DetectionJob) throws(ExperimentError) -> DetectionRecord {
+    package func run(_ job: DetectionJob) throws(ExperimentError) -> DetectionRecord {
         var scenario = job.fault.scenario(job.setting, run: job.run)
         scenario.arms = [job.mode]
         let folder = "\(workDirectory)/\(job.name)"

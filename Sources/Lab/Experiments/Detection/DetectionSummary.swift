@@ -1,38 +1,38 @@
 /// What came of all runs of one fault in one mode. Times are seconds.
-public struct DetectionSummary: Hashable, Sendable, Codable {
+package struct DetectionSummary: Hashable, Sendable, Codable {
     /// Where they ran.
-    public var driver: DriverKind
+    package var driver: DriverKind
     /// How the nodes ran.
-    public var mode: Arm
+    package var mode: Arm
     /// After how long a silence RocketMQ's rule removes a broker.
-    public var timeout: Int
+    package var timeout: Int
     /// How often brokers registered.
-    public var heartbeat: Int
+    package var heartbeat: Int
     /// What happened.
-    public var fault: DetectionFault
+    package var fault: DetectionFault
     /// How often.
-    public var runs: Int
+    package var runs: Int
     /// How long after its death a broker was still in a running node's routes; nil when nobody died.
-    public var servedMedian: Double?
+    package var servedMedian: Double?
     /// Of 100 deaths, 95 were served no longer.
-    public var servedP95: Double?
+    package var servedP95: Double?
     /// The longest of all.
-    public var servedWorst: Double?
+    package var servedWorst: Double?
     /// Runs in which a living broker was missing from a running node's routes.
-    public var runsWithMissing: Int
+    package var runsWithMissing: Int
     /// The longest that one broker was missing in one run.
-    public var missingWorst: Double
+    package var missingWorst: Double
     /// Over all brokers and runs.
-    public var missingSum: Double
+    package var missingSum: Double
     /// Of this sum, what no silence of more than 35 s excuses.
-    public var missingUnexcused: Double
+    package var missingUnexcused: Double
     /// Messages given up in the two minutes after a death, of each run on average; nil when nobody sent.
-    public var sendsFailed: Double?
+    package var sendsFailed: Double?
     /// Those taken only at a second or later try.
-    public var sendsRepeated: Double?
+    package var sendsRepeated: Double?
 
     /// One summary for each fault, mode and timeout, in this order.
-    public static func of(_ records: [DetectionRecord]) -> [DetectionSummary] {
+    package static func of(_ records: [DetectionRecord]) -> [DetectionSummary] {
         var groups: [Group: [DetectionRecord]] = [:]
         for record in records { groups[Group(record), default: []].append(record) }
         return groups.sorted { $0.key.place.lexicographicallyPrecedes($1.key.place) }.map { DetectionSummary($0.value) }

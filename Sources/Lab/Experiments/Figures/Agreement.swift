@@ -1,18 +1,18 @@
 /// One figure of a run on real processes, held against many simulated runs of the same scenario.
 ///
 /// A live run is one more draw of the moment, so it must lie within what the simulated ones span, give or take `allowance`.
-public struct Agreement: Hashable, Sendable {
+package struct Agreement: Hashable, Sendable {
     /// Which.
-    public var figure: Figure
+    package var figure: Figure
     /// Where.
-    public var arm: Arm
+    package var arm: Arm
     /// Nil if the run has no value. A lower bound counts as the value.
-    public var live: Double?
+    package var live: Double?
     /// Of all runs.
-    public var simulated: Distribution
+    package var simulated: Distribution
 
     /// What the bounds are, for people.
-    public static let bounds = "within the range of the simulated runs, with a tolerance of 10 % plus 3 units"
+    package static let bounds = "within the range of the simulated runs, with a tolerance of 10 % plus 3 units"
 
     /// Latencies are those of this machine, and virtual time has no processor that could be busy.
     private static let unjudged: Set<Figure> = [.sendLatencyMedian, .sendLatencyP99]
@@ -20,7 +20,7 @@ public struct Agreement: Hashable, Sendable {
     private static func allowance(_ value: Double) -> Double { value / 10 + 3 }
 
     /// For each arm of the live run, the figures that either has.
-    public static func all(live: ExperimentResult, simulated: ExperimentResult) -> [Agreement] {
+    package static func all(live: ExperimentResult, simulated: ExperimentResult) -> [Agreement] {
         live.arms.flatMap { arm in
             Figure.allCases.filter { !unjudged.contains($0) }.map {
                 Agreement(
@@ -31,7 +31,7 @@ public struct Agreement: Hashable, Sendable {
     }
 
     /// Whether it is within the bounds.
-    public var holds: Bool {
+    package var holds: Bool {
         guard let live else { return simulated.worst == nil }
         guard let least = simulated.quantile(0) else { return false }
         let most = simulated.value(at: 1)?.exact ?? .infinity

@@ -1,12 +1,12 @@
 import Basics
 
 /// From what happened in one arm to its figures.
-public enum ArmFigures {
+package enum ArmFigures {
     /// Computes every figure that has a value in this arm; the definitions are `Figure.definition`.
     ///
     /// - Parameter history: in the order of time. What it does not tell is as it was when everybody was up and agreed:
     ///   processes run, nodes list all brokers.
-    public static func compute(_ history: [HistoryEvent], of scenario: Scenario, arm: Arm) -> [Figure: Double] {
+    package static func compute(_ history: [HistoryEvent], of scenario: Scenario, arm: Arm) -> [Figure: Double] {
         result(history, of: scenario, arm: arm).figures
     }
 
@@ -41,7 +41,7 @@ public enum ArmFigures {
 
 extension Arm {
     /// Whether its nodes compare what they heard.
-    public var gossips: Bool { self == .observe || self == .protect || self == .replicate }
+    package var gossips: Bool { self == .observe || self == .protect || self == .replicate }
 
     /// The value of `gossip.mode` for its nodes.
     var gossipMode: String { gossips ? rawValue : Arm.off.rawValue }

@@ -2,7 +2,7 @@
 ///
 /// Runs with the same seed meet the same fault at the same moment, so the interval is Student's t interval of their differences. If the
 /// sides have different seeds, it is Welch's interval. If one side has more runs of the same seeds, its further runs are left out.
-public struct Difference: Hashable, Sendable {
+package struct Difference: Hashable, Sendable {
     /// One value for each run; nil if the run has none.
     typealias Sample = [(seed: UInt64, value: FigureValue?)]
 
@@ -12,9 +12,9 @@ public struct Difference: Hashable, Sendable {
     private let figure: Figure
     package let isPaired: Bool
     /// In the figure's unit; negative if the side has less than the baseline.
-    public let size: Double
+    package let size: Double
     /// The 95 % confidence interval; nil if a side has fewer than `minimumRuns`.
-    public let interval: ClosedRange<Double>?
+    package let interval: ClosedRange<Double>?
 
     /// Nil if a run has no value, or only a lower bound.
     init?(_ figure: Figure, _ side: Sample, from baseline: Sample) {

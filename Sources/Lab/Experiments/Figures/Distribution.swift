@@ -1,14 +1,14 @@
 /// What several runs measured of one thing. A run that ended too soon counts with its lower bound, and one without a value as endless.
-public struct Distribution: Hashable, Sendable {
+package struct Distribution: Hashable, Sendable {
     /// In ascending order, with the lower bounds; what is endless is missing.
     let values: [Double]
     /// The same without the lower bounds.
     private let exactValues: [Double]
     /// Runs, the endless ones included.
-    public let count: Int
+    package let count: Int
 
     /// One value a run.
-    public init(_ values: some Sequence<Double?>) { self.init(of: values.map { $0.map { FigureValue(number: $0) } }) }
+    package init(_ values: some Sequence<Double?>) { self.init(of: values.map { $0.map { FigureValue(number: $0) } }) }
 
     init(of runs: [FigureValue?]) {
         count = runs.count
@@ -18,7 +18,7 @@ public struct Distribution: Hashable, Sendable {
 
     /// The smallest value that this share of all does not exceed (nearest rank), except that 0.5 gives the median. Nil when that is
     /// endless, or nothing was measured.
-    public func quantile(_ share: Double) -> Double? { quantile(share, of: values) }
+    package func quantile(_ share: Double) -> Double? { quantile(share, of: values) }
 
     /// The quantile. It is a lower bound if it would be higher had the runs that ended too soon gone on for ever.
     package func value(at share: Double) -> FigureValue? {
@@ -32,7 +32,7 @@ public struct Distribution: Hashable, Sendable {
     }
 
     /// The middle value, or the mean of the two middle ones.
-    public var median: Double? { quantile(0.5) }
+    package var median: Double? { quantile(0.5) }
 
     /// Nil unless every run has an exact value.
     package var mean: Double? { isExact ? values.reduce(0, +) / Double(count) : nil }
@@ -41,7 +41,7 @@ public struct Distribution: Hashable, Sendable {
     var isExact: Bool { count > 0 && exactValues.count == count }
 
     /// The largest.
-    public var worst: Double? { quantile(1) }
+    package var worst: Double? { quantile(1) }
 
     /// With fewer runs, the 5th and 95th percentile say no more than the best and the worst run.
     package static let runsForPercentiles = 21

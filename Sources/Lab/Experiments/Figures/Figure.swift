@@ -1,6 +1,6 @@
 /// What is measured, per arm; of every figure less is better. FigureMeaning.swift says it in people's words, and
 /// `ArmFigures.compute` makes the values from the history. Times are scenario time; sends are timed by `ClientRun`'s clock.
-public enum Figure: String, Hashable, Sendable, CaseIterable, Codable {
+package enum Figure: String, Hashable, Sendable, CaseIterable, Codable {
     /// From the first fault to the first report of a difference, by a node (gossip) or, where nodes do not compare, by nobody.
     case timeToNotice
     /// Sum over nodes and brokers: how long a running node did not list a living broker that at least one running node could hear.

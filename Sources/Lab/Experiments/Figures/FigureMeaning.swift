@@ -5,7 +5,7 @@ import Basics
 
 extension Figure {
     /// What a value counts.
-    public enum Unit: String, Sendable {
+    package enum Unit: String, Sendable {
         /// Seconds of scenario time.
         case seconds
         /// Brokers (as seen by one node) times seconds of scenario time.
@@ -24,7 +24,7 @@ extension Figure {
         case bytes
 
         /// Behind a number: `s`, ` broker·s`; empty for a number of things.
-        public var suffix: String {
+        package var suffix: String {
             switch self {
             case .seconds: " s"
             case .brokerSeconds: " broker·s"
@@ -39,21 +39,21 @@ extension Figure {
     }
 
     /// In a few words.
-    public var title: String { meaning.title }
+    package var title: String { meaning.title }
     /// What a value counts.
-    public var unit: Unit { meaning.unit }
+    package var unit: Unit { meaning.unit }
     /// How it is measured, in a sentence or two.
-    public var definition: String { meaning.definition }
+    package var definition: String { meaning.definition }
     /// The subject of a sentence that gives its values: `The number of failed sends`.
     var subject: String { meaning.subject }
     /// Whether reports show it even without a value. Otherwise a missing value means that the figure does not apply.
     var awaitsEvent: Bool { self == .timeToNotice || self == .timeToConverge }
 
     /// Whether only nodes that gossip have it: others report no differences because they do not look for any.
-    public var needsGossip: Bool { self == .divergence || self == .alarms }
+    package var needsGossip: Bool { self == .divergence || self == .alarms }
 
     /// A value as people read it: `12.5 s`, `3`, `1.2 MB`; without one `never`, `unknown` or `–`.
-    public func text(_ value: Double?) -> String {
+    package func text(_ value: Double?) -> String {
         guard let value else { return self == .timeToNotice ? "never" : awaitsEvent ? "unknown" : "–" }
         switch unit {
         case .count: return Figure.decimal(value, places: value == value.rounded() ? 0 : 1)

@@ -19,7 +19,7 @@ extension ExperimentResult {
     /// A sentence for each fault that no client could feel: that they came through it well says nothing then.
     ///
     /// Of several runs it is said of the first, whose histories are kept.
-    public var unusedFaults: [String] {
+    package var unusedFaults: [String] {
         let stories = arms.map { ClientStory.all(in: $0.history, of: scenario) }
         // Histories of format 1 need not say whom clients asked.
         guard stories.joined().contains(where: { !$0.asked.isEmpty }) else { return [] }

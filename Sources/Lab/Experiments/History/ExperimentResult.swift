@@ -1,11 +1,11 @@
 /// One arm of an experiment, run.
-public struct ArmResult: Hashable, Sendable {
+package struct ArmResult: Hashable, Sendable {
     /// Which.
-    public var arm: Arm
+    package var arm: Arm
     /// Everything that happened, in the order of time.
-    public var history: [HistoryEvent]
+    package var history: [HistoryEvent]
     /// What it comes to; a figure without value was not reached (not noticed, not converged) or does not apply.
-    public var figures: [Figure: Double]
+    package var figures: [Figure: Double]
     /// For each time that was still running at the end, how long it had lasted by then.
     package var lowerBounds: [Figure: Double] = [:]
 
@@ -13,40 +13,40 @@ public struct ArmResult: Hashable, Sendable {
     package var values: [Figure: FigureValue] { FigureValue.all(figures, lowerBounds: lowerBounds) }
 
     /// An arm's result.
-    public init(arm: Arm, history: [HistoryEvent], figures: [Figure: Double]) {
+    package init(arm: Arm, history: [HistoryEvent], figures: [Figure: Double]) {
         (self.arm, self.history, self.figures) = (arm, history, figures)
     }
 }
 
 /// A whole experiment, run: what the report shows and results.json holds.
-public struct ExperimentResult: Hashable, Sendable {
+package struct ExperimentResult: Hashable, Sendable {
     /// What was run.
-    public var scenario: Scenario
+    package var scenario: Scenario
     /// How.
-    public var driver: DriverKind
+    package var driver: DriverKind
     /// The seed used.
-    public var seed: UInt64
+    package var seed: UInt64
     /// When, as UTC text; empty for a simulated run, whose results depend on nothing but file and seed.
-    public var startedAt: String
+    package var startedAt: String
     /// Program and machine, a line each: `hearsay 0.3`, `Linux 6.1, 2 cores`.
-    public var environment: [String]
+    package var environment: [String]
     /// In the order of `scenario.arms`.
-    public var arms: [ArmResult]
+    package var arms: [ArmResult]
     /// One for each check and each of its arms, in their order.
-    public var verdicts: [Verdict]
+    package var verdicts: [Verdict]
     /// All runs, when there were several: `arms` has what the first one showed. Empty when it was run once, as written.
-    public var runs: [ExperimentRun] = []
+    package var runs: [ExperimentRun] = []
     /// What runs it again, in the folder of its files; nil where that was not written down.
-    public var command: String?
+    package var command: String?
 
     /// Whether every check of the arms that ran has passed, and the run was not left unchecked.
-    public var held: Bool { verdicts.allSatisfy(\.held) && !isUnchecked }
+    package var held: Bool { verdicts.allSatisfy(\.held) && !isUnchecked }
 
     /// Whether the scenario has checks, but none for the arms that ran.
     package var isUnchecked: Bool { verdicts.isEmpty && !scenario.checks.isEmpty }
 
     /// A result.
-    public init(
+    package init(
         scenario: Scenario, driver: DriverKind, seed: UInt64, startedAt: String, environment: [String],
         arms: [ArmResult], verdicts: [Verdict]
     ) {
@@ -56,7 +56,7 @@ public struct ExperimentResult: Hashable, Sendable {
 }
 
 /// Where an experiment runs.
-public enum DriverKind: String, Hashable, Sendable, CaseIterable, Codable {
+package enum DriverKind: String, Hashable, Sendable, CaseIterable, Codable {
     /// Real processes, with the runner's proxies between them.
     case live
     /// Real processes in network namespaces of their own; root only.
@@ -66,15 +66,15 @@ public enum DriverKind: String, Hashable, Sendable, CaseIterable, Codable {
 }
 
 /// A check's outcome in one arm.
-public struct Verdict: Hashable, Sendable {
+package struct Verdict: Hashable, Sendable {
     /// Index into `Scenario.checks`.
-    public var check: Int
+    package var check: Int
     /// In which arm.
-    public var arm: Arm
+    package var arm: Arm
     /// What was measured; nil when the figure has no value.
-    public var value: Double?
+    package var value: Double?
     /// Whether it passed.
-    public var held: Bool
+    package var held: Bool
     /// See `FigureValue.isLowerBound`.
     package var isLowerBound = false
     /// Why it has neither passed nor failed; nil if it has.
@@ -86,7 +86,7 @@ public struct Verdict: Hashable, Sendable {
     package var hasFailed: Bool { !held && unknown == nil }
 
     /// A verdict.
-    public init(check: Int, arm: Arm, value: Double?, held: Bool) {
+    package init(check: Int, arm: Arm, value: Double?, held: Bool) {
         (self.check, self.arm, self.value, self.held) = (check, arm, value, held)
     }
 }

@@ -1,16 +1,16 @@
 /// Something that was seen or done during one arm. The history of an arm is the list of these in the order of time, and
 /// everything in the report is made from it.
-public struct HistoryEvent: Hashable, Sendable {
+package struct HistoryEvent: Hashable, Sendable {
     /// Seconds of scenario time since everybody was up and agreed; what happened before is negative.
-    public var time: Double
+    package var time: Double
     /// What.
-    public var kind: Kind
+    package var kind: Kind
 
     /// At some time.
-    public init(time: Double, _ kind: Kind) { (self.time, self.kind) = (time, kind) }
+    package init(time: Double, _ kind: Kind) { (self.time, self.kind) = (time, kind) }
 
     /// What happened.
-    public enum Kind: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
         /// A fault began (or happened, when it is one that happens once): an index into `Scenario.faults`.
         case faultBegan(Int)
         /// A fault ended.
@@ -53,14 +53,14 @@ public struct HistoryEvent: Hashable, Sendable {
     }
 
     /// A queue of a client's topic.
-    public struct Queue: Hashable, Sendable, Codable {
+    package struct Queue: Hashable, Sendable, Codable {
         /// The broker group.
-        public var group: String
-        public var id: Int
+        package var group: String
+        package var id: Int
     }
 
     /// What a process is doing.
-    public enum ProcessState: String, Hashable, Sendable, Codable {
+    package enum ProcessState: String, Hashable, Sendable, Codable {
         /// It runs.
         case up
         /// It does not.
@@ -70,7 +70,7 @@ public struct HistoryEvent: Hashable, Sendable {
     }
 
     /// How a node sees a broker.
-    public enum Sight: String, Hashable, Sendable, Codable {
+    package enum Sight: String, Hashable, Sendable, Codable {
         /// Not at all.
         case absent
         /// It heard the broker itself.
@@ -87,7 +87,7 @@ public struct HistoryEvent: Hashable, Sendable {
     }
 
     /// What came of asking for a route.
-    public enum RouteOutcome: Hashable, Sendable {
+    package enum RouteOutcome: Hashable, Sendable {
         /// A route with these brokers, indices of `Scenario.replicas`, sorted.
         case brokers([Int])
         /// TOPIC_NOT_EXIST.
@@ -99,21 +99,21 @@ public struct HistoryEvent: Hashable, Sendable {
     }
 
     /// What came of one message.
-    public struct SendOutcome: Hashable, Sendable {
+    package struct SendOutcome: Hashable, Sendable {
         /// The replica that took it; nil = given up.
-        public var broker: Int?
+        package var broker: Int?
         /// Tries, from 1; 0 when none was possible.
-        public var attempts: Int
+        package var attempts: Int
         /// From its intended time to its end, in real milliseconds.
-        public var latencyMillis: Double
+        package var latencyMillis: Double
         /// Why it was given up; nil when it was not.
-        public var failure: String?
+        package var failure: String?
         /// Its number at its producer, and the queue that took it; only if the scenario has consumer groups or keys.
         var message: Int?
         var queue: Queue?
 
         /// One message.
-        public init(broker: Int?, attempts: Int, latencyMillis: Double, failure: String? = nil) {
+        package init(broker: Int?, attempts: Int, latencyMillis: Double, failure: String? = nil) {
             (self.broker, self.attempts, self.latencyMillis, self.failure) = (broker, attempts, latencyMillis, failure)
         }
     }

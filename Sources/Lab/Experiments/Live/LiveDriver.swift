@@ -8,7 +8,7 @@ import Platform
 /// Needs no privileges. Processes: `hearsay serve` for each node, `hearsay broker` for each replica; the clients run in this
 /// process. With a `RocketMQInstallation`, brokers and clients are Apache's instead. SIGINT, SIGTERM and SIGHUP end everything
 /// within two seconds, and a killed runner's processes end themselves.
-public final class LiveDriver: ExperimentDriver {
+package final class LiveDriver: ExperimentDriver {
     private var setting: LiveSetting
     /// Taken by the first arm, and kept for the others.
     private var claim: WorkDirectory.Claim?
@@ -22,7 +22,7 @@ public final class LiveDriver: ExperimentDriver {
     ///     properties file with port and scan interval, filled in. Nil = there is none.
     ///   - usesNamespaces: each party in a network namespace of its own; root only.
     ///   - routeInterval: see `SimulatedDriver`.
-    public init(
+    package init(
         executable: String, workDirectory: String, seed: UInt64, apacheCommand: String?, usesNamespaces: Bool,
         routeInterval: Duration? = nil
     ) {
@@ -46,7 +46,7 @@ public final class LiveDriver: ExperimentDriver {
 
     /// See `ExperimentDriver`. Blocks until the arm has ended and nothing of it is left; takes SIGINT, SIGTERM, SIGHUP and
     /// SIGCHLD over meanwhile.
-    public func run(
+    package func run(
         _ arm: Arm, of scenario: Scenario, onEvent: @escaping (HistoryEvent) -> Void
     ) throws(ExperimentError) {
         if let obstacle = obstacles(to: scenario).first { throw ExperimentError(obstacle) }
@@ -81,10 +81,10 @@ public final class LiveDriver: ExperimentDriver {
     }
 
     /// See `ExperimentDriver`; also what is to be installed.
-    public func obstacles(to scenario: Scenario) -> [String] { setting.obstacles(to: scenario) }
+    package func obstacles(to scenario: Scenario) -> [String] { setting.obstacles(to: scenario) }
 
     /// See `ExperimentDriver`: what proxies cannot do.
-    public func shortcomings(of scenario: Scenario) -> [String] { setting.shortcomings(of: scenario) }
+    package func shortcomings(of scenario: Scenario) -> [String] { setting.shortcomings(of: scenario) }
 }
 
 /// What a driver was told.

@@ -5,13 +5,13 @@ import Platform
 import Supervisor
 
 /// Processes of this program side by side, each with one run: a run on real processes wants a process of its own.
-public struct SideBySide {
+package struct SideBySide {
     /// How one ended that did not succeed: its name and its last words.
-    public struct Failure: Sendable {
+    package struct Failure: Sendable {
         /// As given.
-        public var name: String
+        package var name: String
         /// What it printed.
-        public var text: String
+        package var text: String
     }
 
     private let executable: String
@@ -21,7 +21,7 @@ public struct SideBySide {
     /// - Parameters:
     ///   - directory: exists; each writes what it prints to a file there, which goes when it succeeds.
     ///   - limit: how many run at once, at least one.
-    public init(executable: String, directory: String, limit: Int) {
+    package init(executable: String, directory: String, limit: Int) {
         precondition(limit > 0, "nobody would run")
         (self.executable, self.directory, self.limit) = (executable, directory, limit)
     }
@@ -31,7 +31,7 @@ public struct SideBySide {
     /// SIGINT, SIGTERM and SIGHUP end all of them in order, and then this process.
     ///
     /// - Parameter onEnd: called when one has ended, with how many have.
-    public func run(
+    package func run(
         _ jobs: [(name: String, arguments: [String])], onEnd: (Int, Failure?) -> Void
     ) throws(PlatformError) {
         var signals = sigset_t()

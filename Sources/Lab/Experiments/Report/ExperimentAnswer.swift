@@ -1,12 +1,12 @@
 /// The answer to a scenario's question: two sentences, each with the values of one figure in all arms.
-public struct ExperimentAnswer {
+package struct ExperimentAnswer {
     /// At most two; the chart shows the first.
-    public let figures: [Figure]
+    package let figures: [Figure]
     private let result: ExperimentResult
 
     /// Takes the figures that the scenario names under `answer`, then those in which the arms differ, checked ones first.
     /// Without `answer`, the first is what clients got: a figure in which the arms differ, or else one that shows harm.
-    public init(_ result: ExperimentResult) {
+    package init(_ result: ExperimentResult) {
         self.result = result
         func differs(_ figure: Figure) -> Bool { Self.groups(of: figure, in: result).count > 1 }
         let clients = result.scenario.answer.isEmpty ? FigureSelection(result).clients : []
@@ -21,7 +21,7 @@ public struct ExperimentAnswer {
     }
 
     /// One for each figure. The values of several runs are medians.
-    public var sentences: [String] { sentences(noting: result.distortion) }
+    package var sentences: [String] { sentences(noting: result.distortion) }
 
     /// - Parameter note: what stands in brackets after a figure's values.
     package func sentences(noting note: (Figure) -> String?) -> [String] {

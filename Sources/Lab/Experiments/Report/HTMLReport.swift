@@ -1,9 +1,9 @@
 import CAssets
 
 /// The report as one HTML file that needs nothing else: no network, no library. Every browser of the last two years shows it.
-public enum HTMLReport {
+package enum HTMLReport {
     /// The page of one result.
-    public static func page(_ result: ExperimentResult) -> String { page(result, TimelineSection(result)) }
+    package static func page(_ result: ExperimentResult) -> String { page(result, TimelineSection(result)) }
 
     static func page(_ result: ExperimentResult, _ timeline: TimelineSection) -> String {
         let table = FigureTable(result: result)
@@ -32,15 +32,15 @@ public enum HTMLReport {
     }
 
     /// The page of two or more results, figure by figure. Their order matters: ratios are to the first.
-    public static func comparison(_ results: [ExperimentResult]) -> String { ComparisonPage.html(results).text }
+    package static func comparison(_ results: [ExperimentResult]) -> String { ComparisonPage.html(results).text }
 
     /// The page that compares arms of one result with the first of them.
-    public static func comparison(of arms: [Arm], in result: ExperimentResult) -> String {
+    package static func comparison(of arms: [Arm], in result: ExperimentResult) -> String {
         ComparisonPage.html(arms, of: result).text
     }
 
     /// The same of two.
-    public static func comparison(_ a: ExperimentResult, _ b: ExperimentResult) -> String { comparison([a, b]) }
+    package static func comparison(_ a: ExperimentResult, _ b: ExperimentResult) -> String { comparison([a, b]) }
 
     private static func answer(_ result: ExperimentResult) -> HTML {
         if result.scenario.checks.isEmpty { return "<p id=\"answer\" class=\"answer\">The scenario has no checks.</p>" }

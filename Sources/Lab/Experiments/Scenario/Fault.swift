@@ -1,5 +1,5 @@
 /// Something that goes wrong, or that somebody does. Durations are in scenario time.
-public enum Fault: Hashable, Sendable {
+package enum Fault: Hashable, Sendable {
     // MARK: Links. Until the fault ends, unless said otherwise.
 
     /// Nothing gets through, and nobody is told: what is sent meanwhile arrives after the end, as TCP sends it again.
@@ -62,34 +62,34 @@ public enum Fault: Hashable, Sendable {
 }
 
 /// A fault with its time.
-public struct PlannedFault: Hashable, Sendable {
+package struct PlannedFault: Hashable, Sendable {
     /// Its number in the file, from 1; the parts of a repeated fault (`every`) share it.
-    public var number: Int
+    package var number: Int
     /// When it begins, counted from the moment when everybody is up and agrees.
-    public var start: Duration
+    package var start: Duration
     /// When it ends; nil for what happens once, or stays to the end.
-    public var end: Duration?
+    package var end: Duration?
     /// What.
-    public var fault: Fault
+    package var fault: Fault
     /// As people say it, for progress, the history and the report: `cut broker-a:0 → ns-2`.
-    public var text: String
+    package var text: String
 }
 
 /// Something that must hold in the arms named.
-public struct Check: Hashable, Sendable {
+package struct Check: Hashable, Sendable {
     /// What is looked at.
-    public var figure: Figure
+    package var figure: Figure
     /// In which arms, at least one.
-    public var arms: [Arm]
+    package var arms: [Arm]
     /// The bound.
-    public var bound: Bound
+    package var bound: Bound
     /// As written, for the report.
-    public var text: String
+    package var text: String
     /// Of several runs, the value that this share of them does not exceed is looked at. Nil = the bound must hold in each.
-    public var quantile: Double?
+    package var quantile: Double?
 
     /// What the figure must be.
-    public enum Bound: Hashable, Sendable {
+    package enum Bound: Hashable, Sendable {
         /// Not more.
         case atMost(Double)
         /// Not less.

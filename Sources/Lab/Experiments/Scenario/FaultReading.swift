@@ -121,7 +121,7 @@ struct FaultReading {
 
 extension Fault {
     /// Whether it goes on until its end; others happen once.
-    public var lasts: Bool {
+    package var lasts: Bool {
         switch self {
         case .cut, .reject, .delay, .loss, .duplicate, .bandwidth, .kill, .stop, .powerLoss, .pause, .clockDrift,
             .diskFull:

@@ -1,5 +1,5 @@
 /// Somebody in an experiment: a node, a broker replica or a client.
-public enum Party: Hashable, Sendable {
+package enum Party: Hashable, Sendable {
     /// A NameServer, from 0.
     case node(Int)
     /// A broker replica: an index into `Scenario.replicas`.
@@ -9,15 +9,15 @@ public enum Party: Hashable, Sendable {
 }
 
 /// Traffic from one party to another; the other way is another link.
-public struct Link: Hashable, Sendable {
+package struct Link: Hashable, Sendable {
     /// Who sends.
-    public var from: Party
+    package var from: Party
     /// Who is to receive.
-    public var to: Party
+    package var to: Party
 
     /// One direction.
-    public init(from: Party, to: Party) { (self.from, self.to) = (from, to) }
+    package init(from: Party, to: Party) { (self.from, self.to) = (from, to) }
 
     /// The opposite direction.
-    public var reversed: Link { Link(from: to, to: from) }
+    package var reversed: Link { Link(from: to, to: from) }
 }

@@ -1,6 +1,6 @@
 extension Scenario {
     /// Why no run of this scenario can have the figure, as the end of an error message. Nil if a run can have it.
-    public func reasonNotMeasured(_ figure: Figure) -> String? {
+    package func reasonNotMeasured(_ figure: Figure) -> String? {
         let measuredClients = clients.indices.filter { measures(.client($0)) }.map { clients[$0] }
         let producers = measuredClients.count { $0.isProducer }
         let scope = measured == nil ? "this file" : "the part named by measure"

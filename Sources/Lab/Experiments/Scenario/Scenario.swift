@@ -4,25 +4,25 @@ import Basics
 
 /// What runs, what goes wrong when, and what must come of it. Every time is in the scenario's own time: RocketMQ's
 /// timings as people know them, `timeScale` times slower than a live run goes.
-public struct Scenario: Hashable, Sendable {
+package struct Scenario: Hashable, Sendable {
     /// A NameServer.
-    public struct Node: Hashable, Sendable {
+    package struct Node: Hashable, Sendable {
         /// `ns-1`, `ns-2`, ….
-        public var name: String
+        package var name: String
     }
 
     /// A broker replica.
-    public struct Replica: Hashable, Sendable, Codable {
+    package struct Replica: Hashable, Sendable, Codable {
         /// Its group.
-        public var group: String
+        package var group: String
         /// 0 = master.
-        public var id: Int64
+        package var id: Int64
         /// How often it registers, if that is not `Timings.heartbeat`, which is what the nodes expect.
-        public var heartbeat: Duration?
+        package var heartbeat: Duration?
         /// Who chooses another master if its group loses one. `id` is then only the id that it starts with.
         package var elections: Elections?
         /// `broker-a:0`.
-        public var name: String { "\(group):\(id)" }
+        package var name: String { "\(group):\(id)" }
     }
 
     /// How a broker group elects its master.
@@ -39,19 +39,19 @@ public struct Scenario: Hashable, Sendable {
     }
 
     /// A topic that a group's replicas register.
-    public struct Topic: Hashable, Sendable, Codable {
+    package struct Topic: Hashable, Sendable, Codable {
         /// Its name.
-        public var name: String
+        package var name: String
         /// The groups that hold it, by name, sorted.
-        public var groups: [String]
+        package var groups: [String]
         /// Queues for reading and for writing, on each broker.
-        public var queues: Int
+        package var queues: Int
     }
 
     /// A producer or consumer.
-    public struct Client: Hashable, Sendable {
+    package struct Client: Hashable, Sendable {
         /// What it does.
-        public enum Role: Hashable, Sendable {
+        package enum Role: Hashable, Sendable {
             /// Sends `rate` messages a second of scenario time, each at its time whether or not others were answered.
             case producer(rate: Double, avoidsFaults: Bool)
             /// Reads everything, from slaves while a master is gone when `readsFromSlaves`.
@@ -59,16 +59,16 @@ public struct Scenario: Hashable, Sendable {
         }
 
         /// `producer-1`, `consumer-1`, ….
-        public var name: String
+        package var name: String
         /// What it does.
-        public var role: Role
+        package var role: Role
         /// The topic it works on.
-        public var topic: String
+        package var topic: String
         /// The nodes in its NameServer list, by index; nil for all nodes.
-        public var nodes: [Int]?
+        package var nodes: [Int]?
         /// Whether a producer treats routes as RocketMQ's 5.x proxy does: it polls every 20 s instead of 30, and after "no such
         /// topic" every send fails until a poll finds the topic again.
-        public var isProxy = false
+        package var isProxy = false
         /// Whether it behaves as RocketMQ's Java client (`client: java`), and not as `hearsay produce` or `consume`.
         package var isJava = false
         /// Whether a Java producer chooses the queue by a key.
@@ -81,61 +81,61 @@ public struct Scenario: Hashable, Sendable {
     }
 
     /// The rhythm, in scenario time.
-    public struct Timings: Hashable, Sendable, Codable {
+    package struct Timings: Hashable, Sendable, Codable {
         /// How often brokers register.
-        public var heartbeat: Duration
+        package var heartbeat: Duration
         /// How often nodes look for silent brokers.
-        public var scan: Duration
+        package var scan: Duration
         /// After how long a silence a broker is dead.
-        public var expiry: Duration
+        package var expiry: Duration
         /// How often clients pull routes.
-        public var routePoll: Duration
+        package var routePoll: Duration
         /// How often nodes compare.
-        public var gossipPeriod: Duration
+        package var gossipPeriod: Duration
     }
 
     /// A word for files and the command line: letters, digits and `-`.
-    public var name: String
+    package var name: String
     /// One line.
-    public var title: String
+    package var title: String
     /// What the experiment asks, in a sentence or two.
-    public var question: String
+    package var question: String
     /// How many times faster than written a live run goes, 1 to 100. A simulated run needs no hurry.
-    public var timeScale: Int
+    package var timeScale: Int
     /// From the moment when everybody is up and agrees to the end.
-    public var duration: Duration
+    package var duration: Duration
     /// Decides what chance decides.
-    public var seed: UInt64
+    package var seed: UInt64
     /// 1 to 25.
-    public var nodes: [Node]
+    package var nodes: [Node]
     /// In the order of the file, masters first within a group.
-    public var replicas: [Replica]
+    package var replicas: [Replica]
     /// What the groups register.
-    public var topics: [Topic]
+    package var topics: [Topic]
     /// Producers, then consumers.
-    public var clients: [Client]
+    package var clients: [Client]
     /// The rhythm.
-    public var timings: Timings
+    package var timings: Timings
     /// Further lines of the nodes' section `gossip` of cluster.yaml, key and YAML value, as the file gives them.
-    public var gossipSettings: [Setting]
+    package var gossipSettings: [Setting]
     /// RocketMQ's own properties of the nodes, key and value.
-    public var nodeProperties: [Setting]
+    package var nodeProperties: [Setting]
     /// What is compared, at least one.
-    public var arms: [Arm]
+    package var arms: [Arm]
     /// In the order of their beginning.
-    public var faults: [PlannedFault]
+    package var faults: [PlannedFault]
     /// What must hold.
-    public var checks: [Check]
+    package var checks: [Check]
     /// The text of its file; nil when it has none.
-    public var yaml: String?
+    package var yaml: String?
     /// What a sweep varies.
-    public var variations: [Variation] = []
+    package var variations: [Variation] = []
     /// Up to two figures that answer the question. `ExperimentAnswer` chooses any that are missing.
-    public var answer: [Figure] = []
+    package var answer: [Figure] = []
     /// The nodes and clients that the figures cover; nil for all.
-    public var measured: [Party]?
+    package var measured: [Party]?
     /// `probes.drainAfter` of the nodes, in all arms except `stock` and `apache`; nil for no automatic drain.
-    public var drainAfter: Duration?
+    package var drainAfter: Duration?
     /// Whether Java clients begin at all nodes in turn (`clients.firstNodes: even`), and not each at a random one.
     package var spreadsClients = false
     /// Set if the brokers and clients are RocketMQ's own; nil if they are Hearsay's models.
@@ -165,11 +165,11 @@ public struct Scenario: Hashable, Sendable {
     func measures(_ party: Party) -> Bool { measured?.contains(party) ?? true }
 
     /// A key and its value, as written.
-    public struct Setting: Hashable, Sendable, Codable {
+    package struct Setting: Hashable, Sendable, Codable {
         /// Of cluster.yaml.
-        public var key: String
+        package var key: String
         /// As written.
-        public var value: String
+        package var value: String
     }
 
     /// Nodes, brokers, clients.
@@ -178,7 +178,7 @@ public struct Scenario: Hashable, Sendable {
     }
 
     /// What people call somebody.
-    public func name(of party: Party) -> String {
+    package func name(of party: Party) -> String {
         switch party {
         case .node(let index): nodes[index].name
         case .broker(let index): replicas[index].name
@@ -188,7 +188,7 @@ public struct Scenario: Hashable, Sendable {
 }
 
 /// One way to run the nodes; all arms of an experiment meet the same faults.
-public enum Arm: String, Hashable, Sendable, CaseIterable {
+package enum Arm: String, Hashable, Sendable, CaseIterable {
     /// `hearsay serve --stock-removal`: no gossip, and Apache's rule for removing brokers.
     case stock
     /// A plain `hearsay serve`: no gossip.

@@ -28,7 +28,7 @@ extension Scenario {
     ///
     /// - Parameter changes: what is to stand at some places of it instead (`Variation.place`).
     /// - Throws: every fault found, each with its line.
-    public static func load(path: String, with changes: [Setting] = []) throws(ConfigurationErrors) -> Scenario {
+    package static func load(path: String, with changes: [Setting] = []) throws(ConfigurationErrors) -> Scenario {
         let bytes = try ConfigurationFile.read(path)
         var scenario = try parse(bytes: bytes, fileName: path, with: changes)
         scenario.yaml = String(decoding: bytes, as: UTF8.self)
@@ -36,7 +36,8 @@ extension Scenario {
     }
 
     /// Validates the text of a file; `fileName` is what messages call it.
-    public static func parse(bytes: [UInt8], fileName: String, with changes: [Setting] = []) throws(ConfigurationErrors)
+    package static func parse(bytes: [UInt8], fileName: String, with changes: [Setting] = [])
+        throws(ConfigurationErrors)
         -> Scenario
     {
         try withTypingHints(for: bytes, fileName: fileName) {

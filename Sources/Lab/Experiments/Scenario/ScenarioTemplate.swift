@@ -1,9 +1,9 @@
 import TerminalText
 
 /// A scenario file to begin with, which says everything that such a file can say.
-public enum ScenarioTemplate {
+package enum ScenarioTemplate {
     /// The file's text; `name` is the experiment's.
-    public static func text(name: String) -> String {
+    package static func text(name: String) -> String {
         let run = ShellCommand("hearsay experiment run", [name + ".yaml"])
         return """
             # A scenario describes a cluster, its faults and the checks that must pass. See docs/lab/experiments.md.

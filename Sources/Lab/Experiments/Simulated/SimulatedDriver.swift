@@ -10,7 +10,7 @@ import Basics
 import Simulator
 
 /// Runs scenarios in virtual time; the scenario's `timeScale` means nothing here.
-public final class SimulatedDriver: ExperimentDriver {
+package final class SimulatedDriver: ExperimentDriver {
     private let seed: UInt64
     private let routeInterval: Duration?
     /// `SimulatedTestbed.controlBytes` of the last run, from time 0 to its end.
@@ -22,7 +22,7 @@ public final class SimulatedDriver: ExperimentDriver {
     ///   - seed: decides everything that chance decides; all arms get the same.
     ///   - routeInterval: how often each node is asked for the route of the first topic, and for nothing else: `sight` events
     ///     then say what routes name. Nil = nodes are asked for what they know.
-    public init(seed: UInt64, routeInterval: Duration? = nil) {
+    package init(seed: UInt64, routeInterval: Duration? = nil) {
         (self.seed, self.routeInterval) = (seed, routeInterval)
     }
 
@@ -32,7 +32,7 @@ public final class SimulatedDriver: ExperimentDriver {
     }
 
     /// An arm that needs a real process, or settings of gossip that nodes would refuse.
-    public func obstacles(to scenario: Scenario) -> [String] {
+    package func obstacles(to scenario: Scenario) -> [String] {
         var obstacles: [String] = []
         if scenario.arms.contains(.apache) {
             obstacles.append(
@@ -49,7 +49,7 @@ public final class SimulatedDriver: ExperimentDriver {
     /// Runs one arm to its end.
     ///
     /// - Throws: when nodes cannot be told what the scenario wants, or servers and clients never come to terms.
-    public func run(
+    package func run(
         _ arm: Arm, of scenario: Scenario, onEvent: @escaping (HistoryEvent) -> Void
     ) throws(ExperimentError) {
         let history = ShiftedHistory(onEvent)

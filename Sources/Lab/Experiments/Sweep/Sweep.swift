@@ -1,17 +1,17 @@
 import TerminalText
 
 /// One scenario at every point of a grid, many times each.
-public struct Sweep: Sendable {
+package struct Sweep: Sendable {
     /// What came of one run at one point.
-    public struct Record: Hashable, Sendable, Codable {
+    package struct Record: Hashable, Sendable, Codable {
         /// Stands for all else that it depends on: scenario, driver, seed, program.
-        public var study: String
+        package var study: String
         /// The value at each place that is varied.
-        public var point: [String: String]
+        package var point: [String: String]
         /// `ExperimentRun.number`.
-        public var run: Int
+        package var run: Int
         /// By arm, then figure; what has no value is left out.
-        public var figures: [String: [String: Double]] = [:]
+        package var figures: [String: [String: Double]] = [:]
         /// In a survey, how many sends the measured producers made in the first arm.
         package var sends: Int?
         /// `ArmResult.lowerBounds` by arm, then figure; nil if there are none.
@@ -20,7 +20,7 @@ public struct Sweep: Sendable {
         package var seed: UInt64?, duration: Double?
 
         /// Of a run that has ended.
-        public init(study: String, point: [Scenario.Setting], run: Int, arms: [ArmResult]) {
+        package init(study: String, point: [Scenario.Setting], run: Int, arms: [ArmResult]) {
             (self.study, self.point, self.run) = (study, point.byKey, run)
             for arm in arms {
                 figures[arm.arm.rawValue] = Dictionary(uniqueKeysWithValues: arm.figures.map { ($0.rawValue, $1) })
@@ -38,16 +38,16 @@ public struct Sweep: Sendable {
     }
 
     /// More points than anybody waits for.
-    public static let pointLimit = 2_000
+    package static let pointLimit = 2_000
 
     /// At least one; curves run along the first.
-    public let axes: [Variation]
+    package let axes: [Variation]
     let arms: [Arm]
     let runs: Int
     private var records: [[String: String]: [Int: Record]] = [:]
 
     /// Nothing run yet. Throws when the axes make no grid, or too large a one.
-    public init(_ axes: [Variation], arms: [Arm], runs: Int) throws(ExperimentError) {
+    package init(_ axes: [Variation], arms: [Arm], runs: Int) throws(ExperimentError) {
         guard !axes.isEmpty else {
             throw ExperimentError(
                 "the sweep has no axis; use --vary timings.expiry=60s,120s, or add a section vary to the file")
@@ -60,7 +60,7 @@ public struct Sweep: Sendable {
     }
 
     /// Every combination of values.
-    public var points: [[Scenario.Setting]] { Self.points(of: axes[...]) }
+    package var points: [[Scenario.Setting]] { Self.points(of: axes[...]) }
 
     static func points(of axes: ArraySlice<Variation>) -> [[Scenario.Setting]] {
         axes.reduce([[]]) { points, axis in
@@ -69,10 +69,10 @@ public struct Sweep: Sendable {
     }
 
     /// Takes a run in; one that lies outside of the grid does no harm.
-    public mutating func add(_ record: Record) { records[record.point, default: [:]][record.run] = record }
+    package mutating func add(_ record: Record) { records[record.point, default: [:]][record.run] = record }
 
     /// The numbers of the runs that a point still lacks.
-    public func missingRuns(at point: [Scenario.Setting]) -> [Int] {
+    package func missingRuns(at point: [Scenario.Setting]) -> [Int] {
         (1...runs).filter { records[point.byKey]?[$0] == nil }
     }
 
@@ -82,7 +82,7 @@ public struct Sweep: Sendable {
     }
 
     /// What the runs at a point measured.
-    public func distribution(of figure: Figure, in arm: Arm, at point: [Scenario.Setting]) -> Distribution {
+    package func distribution(of figure: Figure, in arm: Arm, at point: [Scenario.Setting]) -> Distribution {
         Distribution(of: sample(of: figure, in: arm, at: point).map(\.value))
     }
 
@@ -138,7 +138,7 @@ public struct Sweep: Sendable {
     }
 
     /// Figures whose median is not the same everywhere, as it is shown.
-    public var changingFigures: [Figure] {
+    package var changingFigures: [Figure] {
         Figure.allCases.filter { figure in
             Set(
                 points.flatMap { point in
@@ -150,7 +150,7 @@ public struct Sweep: Sendable {
 
     /// A line for each point, run and arm; a column for each axis and each figure, then the run's seed and length, and the
     /// figures whose cell is a lower bound.
-    public var csv: String {
+    package var csv: String {
         csv(of: Figure.allCases, more: ["seed", "duration", "lowerBounds"]) { record, arm in
             let bounds = Figure.allCases.filter { record.value(of: $0, in: arm)?.isLowerBound == true }
             return [

@@ -1,11 +1,13 @@
 /// A sweep as one HTML file: for every figure its charts and a table.
-public struct SweepPage {
+package struct SweepPage {
     private let sweep: Sweep
     private let charts: SweepCharts
     private let distortion: (Figure) -> String?
 
     /// The page; `facts` are driver, seed, program and machine, a phrase each.
-    public static func text(_ sweep: Sweep, of scenario: Scenario, driver: DriverKind, facts: [String], command: String)
+    package static func text(
+        _ sweep: Sweep, of scenario: Scenario, driver: DriverKind, facts: [String], command: String
+    )
         -> String
     {
         text(

@@ -1,11 +1,11 @@
 import ClusterConfiguration
 
 /// A place in a scenario's file, and the values that it is to have in turn.
-public struct Variation: Hashable, Sendable {
+package struct Variation: Hashable, Sendable {
     /// Keys with dots between; entries of lists count from 1: `faults.1.percent`.
-    public var place: String
+    package var place: String
     /// As they would be written there; at least one, none twice.
-    public var values: [String]
+    package var values: [String]
 
     /// More than a picture shows.
     static let valueLimit = 100
@@ -13,7 +13,7 @@ public struct Variation: Hashable, Sendable {
     init(place: String, values: [String]) { (self.place, self.values) = (place, values) }
 
     /// Reads `timings.expiry=10s,30s`; nil for anything else. A comma inside brackets or braces belongs to its value.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         guard let setting = Scenario.Setting(text) else { return nil }
         var seen: Set<String> = []
         place = setting.key
@@ -54,14 +54,14 @@ private func tidied(_ text: Substring) -> String { text.split(whereSeparator: \.
 
 extension Scenario.Setting {
     /// Reads `timeScale=1`; nil for anything else.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         let parts = text.split(separator: "=", maxSplits: 1).map(tidied)
         guard parts.count == 2, !parts.contains("") else { return nil }
         self.init(key: parts[0], value: parts[1])
     }
 
     /// As it is typed.
-    public var text: String { "\(key)=\(value)" }
+    package var text: String { "\(key)=\(value)" }
 }
 
 extension YAMLNode {

@@ -10,13 +10,13 @@ import RouteClient
 ///
 /// Its rate and route poll are the scenario's, `timeScale` times faster. So is its clock, up to `clockRateLimit`, and with it every
 /// timeout and reported latency. Only a producer without `client: java` keeps a real clock.
-public final class ClientRun {
+package final class ClientRun {
     /// What it does.
-    public let plan: Scenario.Client
+    package let plan: Scenario.Client
     /// Whether it has had a route with a broker since its last start; a member of a group, whether it has had its share.
-    public private(set) var hasRoute = false
+    package private(set) var hasRoute = false
     /// Different messages read since it was made, all lives together.
-    public var received: Int { reading.total }
+    package var received: Int { reading.total }
 
     /// The share of a member, or the queues among which a keyed producer chooses.
     private(set) var queues: [MessageQueue]?
@@ -55,7 +55,7 @@ public final class ClientRun {
     ///   - timeScale: how many times faster than the scenario's time the platform's time goes; 1 = as fast.
     ///   - seed: decides the order of NameServers, the first queues and the phase of a producer.
     ///   - time: scenario seconds now, for the events.
-    public init(
+    package init(
         platform: any Platform, scenario: Scenario, client: Int, nameServers: [Address], timeScale: Int, seed: UInt64,
         time: @escaping () -> Double, onEvent: @escaping (HistoryEvent) -> Void
     ) {
@@ -73,7 +73,7 @@ public final class ClientRun {
     /// Starts the client; after `stop` (or the end of its platform's process), once more and knowing nothing any more.
     ///
     /// - Parameter platform: where it lives from now on; nil = where it lived before.
-    public func start(on platform: (any Platform)? = nil) {
+    package func start(on platform: (any Platform)? = nil) {
         if let platform { self.platform = FastPlatform(platform, rate: clockRate) }
         abandon()
         (hasRoute, queues) = (false, nil)
@@ -98,7 +98,7 @@ public final class ClientRun {
     }
 
     /// Ends it at once. Nobody will know what became of messages under way, so nothing is told of them.
-    public func stop() {
+    package func stop() {
         reportReading()
         abandon()
     }

@@ -15,9 +15,9 @@ import RemotingTransport
 /// Asks every node at intervals, over connections that no fault of the experiment touches.
 ///
 /// What is seen is as old as the interval at most; a node that does not answer keeps what was last seen of it.
-public final class Observer {
+package final class Observer {
     /// How each node last saw each broker replica, by node and index of `Scenario.replicas`; nil before its first answer.
-    public var sights: [[HistoryEvent.Sight?]] { watches.map(\.account.sights) }
+    package var sights: [[HistoryEvent.Sight?]] { watches.map(\.account.sights) }
 
     private let watches: [any NodeWatch]
 
@@ -30,7 +30,7 @@ public final class Observer {
     ///   - areApache: whether the nodes are Apache's. They get none of Hearsay's own requests, which 4.x never answers.
     ///   - interval: between two questions to one node, in the platform's time.
     ///   - time: scenario seconds now, for the events.
-    public init(
+    package init(
         platform: any Platform, scenario: Scenario, nodes: [Address], areApache: Bool = false, interval: Duration,
         time: @escaping () -> Double, onEvent: @escaping (HistoryEvent) -> Void
     ) {
@@ -44,20 +44,20 @@ public final class Observer {
     }
 
     /// Asks for the first time now.
-    public func start() { for watch in watches { watch.ask() } }
+    package func start() { for watch in watches { watch.ask() } }
 
     /// Asks no more and closes the connections.
-    public func stop() { for watch in watches { watch.stop() } }
+    package func stop() { for watch in watches { watch.stop() } }
 
     /// Whether every node's last question was answered.
-    public var isAnswered: Bool { watches.allSatisfy(\.isAnswered) }
+    package var isAnswered: Bool { watches.allSatisfy(\.isAnswered) }
 
     /// The same for one node.
     func isAnswered(by node: Int) -> Bool { watches[node].isAnswered }
 
     /// Whether every node's last question was answered and says that it heard all of these replicas itself, and, with
     /// gossip, that it is ready and agrees with every peer.
-    public func agrees(on replicas: some Sequence<Int>) -> Bool {
+    package func agrees(on replicas: some Sequence<Int>) -> Bool {
         watches.allSatisfy { watch in
             watch.isAnswered && watch.account.isContent
                 && replicas.allSatisfy { watch.account.sights[$0] == .registered }

@@ -6,14 +6,14 @@ import Basics
 /// drift. The claim, proven in gossip-proofs.md: at every later moment the true age of the event is at most `ageHi` and at
 /// least
 /// `ageLo`. So evidence can only look older than it is, and nothing keeps a dead broker alive.
-public struct AgeBound: Hashable, Sendable {
+package struct AgeBound: Hashable, Sendable {
     /// The oldest the event can be, on this node's clock; decides over life.
-    public private(set) var earliest: Instant
+    package private(set) var earliest: Instant
     /// The newest the event can be; used only to order it against tombstones.
-    public private(set) var latest: Instant
+    package private(set) var latest: Instant
 
     /// An event this node saw itself.
-    public init(heardAt instant: Instant) {
+    package init(heardAt instant: Instant) {
         earliest = instant
         latest = instant
     }
@@ -27,7 +27,7 @@ public struct AgeBound: Hashable, Sendable {
     ///
     /// Nil when the age or the round trip is negative or longer than `ClockRate.longestAge`: such a report is no
     /// evidence.
-    public init?(age: Duration, roundTrip: Duration, receivedAt: Instant) {
+    package init?(age: Duration, roundTrip: Duration, receivedAt: Instant) {
         let valid = Duration.zero...ClockRate.longestAge
         guard valid.contains(age), valid.contains(roundTrip) else { return nil }
         let (age, unit) = (age.wholeNanoseconds, ClockRate.ageUnit.wholeNanoseconds)
@@ -39,13 +39,13 @@ public struct AgeBound: Hashable, Sendable {
     }
 
     /// At least the event's true age when this node's clock reads `now`.
-    public func ageHi(at now: Instant) -> Duration {
+    package func ageHi(at now: Instant) -> Duration {
         precondition(now >= earliest, "age at \(now.nanoseconds) of an event after \(earliest.nanoseconds)")
         return .nanoseconds(ClockRate.lengthened(elapsed(from: earliest, to: now), ppm: 2 * ClockRate.driftPPM))
     }
 
     /// At most the event's true age when this node's clock reads `now`; never negative.
-    public func ageLo(at now: Instant) -> Duration {
+    package func ageLo(at now: Instant) -> Duration {
         .nanoseconds(ClockRate.shortened(max(0, elapsed(from: latest, to: now)), ppm: 2 * ClockRate.driftPPM))
     }
 
@@ -53,23 +53,23 @@ public struct AgeBound: Hashable, Sendable {
     /// event.
     ///
     /// Commutative, associative, idempotent: reports may come in any order and any number of times.
-    public mutating func merge(_ other: AgeBound) {
+    package mutating func merge(_ other: AgeBound) {
         earliest = max(earliest, other.earliest)
         latest = max(latest, other.latest)
     }
 
     /// Makes the event older by the time a frozen clock may have lost (`ClockOffset`); it may also have lost none.
-    public mutating func age(by stall: Duration) {
+    package mutating func age(by stall: Duration) {
         precondition(stall >= .zero, "evidence made younger by \(stall)")
         earliest = Instant(nanoseconds: earliest.nanoseconds.addingSaturated(-stall.wholeNanoseconds))
     }
 
     /// Whether this event surely came after `other`, with both bounds on this node's clock.
-    public func isSurelyAfter(_ other: AgeBound) -> Bool { earliest > other.latest }
+    package func isSurelyAfter(_ other: AgeBound) -> Bool { earliest > other.latest }
 
     /// What to tell a peer about an event heard first-hand: its age on our own clock, rounded up to
     /// `ClockRate.ageUnit`.
-    public static func reportedAge(heardAt instant: Instant, now: Instant) -> Duration {
+    package static func reportedAge(heardAt instant: Instant, now: Instant) -> Duration {
         precondition(now >= instant, "age at \(now.nanoseconds) of an event at \(instant.nanoseconds)")
         let unit = ClockRate.ageUnit.wholeNanoseconds
         return .nanoseconds((now.nanoseconds - instant.nanoseconds + unit - 1) / unit * unit)

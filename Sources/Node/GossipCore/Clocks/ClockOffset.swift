@@ -8,9 +8,9 @@ import Basics
 /// minus ours is between a-p and a-q. A measurement that does not meet the earlier ones, widened by possible drift,
 /// proves a stall. Kept per peer and incarnation. A loss shorter than the interval is wide (about the shortest round
 /// trip) stays unseen.
-public struct ClockOffset: Hashable, Sendable {
+package struct ClockOffset: Hashable, Sendable {
     /// What one exchange showed.
-    public enum Finding: Hashable, Sendable {
+    package enum Finding: Hashable, Sendable {
         /// Both clocks may have run as they should.
         case consistent
         /// The peer's clock lost more than nothing and at most this: add it to every age it reported or reports from
@@ -21,17 +21,17 @@ public struct ClockOffset: Hashable, Sendable {
     }
 
     /// Peer's clock minus ours is at least this, as of the last exchange; nanoseconds.
-    public private(set) var lowest: Int64
+    package private(set) var lowest: Int64
     /// Peer's clock minus ours is at most this.
-    public private(set) var highest: Int64
+    package private(set) var highest: Int64
     /// The peer's clock when it first answered us.
-    public let firstContact: Instant
+    package let firstContact: Instant
     private var asOf: Instant
 
     /// The first exchange with a peer: it read `peer` between our `sent` and `received`.
     ///
     /// Nil when the peer's reading is negative or beyond 2^62 (146 years), which no clock shows.
-    public init?(peer: Instant, sent: Instant, received: Instant) {
+    package init?(peer: Instant, sent: Instant, received: Instant) {
         guard let interval = ClockOffset.interval(peer: peer, sent: sent, received: received) else { return nil }
         (lowest, highest) = (interval.lowerBound, interval.upperBound)
         firstContact = peer
@@ -39,7 +39,7 @@ public struct ClockOffset: Hashable, Sendable {
     }
 
     /// Takes in a further exchange, in the order of their sending; nil and no change when the peer's reading is absurd.
-    public mutating func observe(peer: Instant, sent: Instant, received: Instant) -> Finding? {
+    package mutating func observe(peer: Instant, sent: Instant, received: Instant) -> Finding? {
         guard let new = ClockOffset.interval(peer: peer, sent: sent, received: received) else { return nil }
         precondition(sent >= asOf, "exchange sent at \(sent.nanoseconds) after one at \(asOf.nanoseconds)")
         let elapsed = received.nanoseconds - asOf.nanoseconds
@@ -64,7 +64,7 @@ public struct ClockOffset: Hashable, Sendable {
     /// Whether an event that the peer, its clock at `reading`, calls `age` old came after our first contact.
     ///
     /// Only such evidence may be adopted: a stall from before we met cannot be seen.
-    public func isAfterFirstContact(age: Duration, reading: Instant) -> Bool {
+    package func isAfterFirstContact(age: Duration, reading: Instant) -> Bool {
         age >= .zero && reading.nanoseconds.addingSaturated(-age.wholeNanoseconds) >= firstContact.nanoseconds
     }
 

@@ -2,7 +2,7 @@ import Basics
 
 /// What the gossip core asks of its node's tables. Only what the node heard itself is visible through it (rule R1): no
 /// learned registration, no residue.
-public protocol FirstHandTables: ~Copyable {
+package protocol FirstHandTables: ~Copyable {
     /// Nil when the replica has no live entry.
     func hearing(of replica: ReplicaToken) -> Hearing?
     /// What this node itself received from a learned broker; nil when the broker is not learned. Only `lastSign` (`.never` if there
@@ -23,7 +23,7 @@ public protocol FirstHandTables: ~Copyable {
 
 extension FirstHandTables where Self: ~Copyable {
     /// Nil, for tables that do not probe learned brokers.
-    public func hearing(ofLearned replica: ReplicaIdentity) -> Hearing? { nil }
+    package func hearing(ofLearned replica: ReplicaIdentity) -> Hearing? { nil }
 }
 
 extension Hearing {

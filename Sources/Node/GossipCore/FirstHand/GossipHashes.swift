@@ -4,7 +4,7 @@ import Basics
 
 extension KeyedHash {
     /// Names a replica: cluster, broker name, id and address, each with its length.
-    public func replica(_ identity: ReplicaIdentity) -> UInt64 {
+    package func replica(_ identity: ReplicaIdentity) -> UInt64 {
         var bytes = ByteWriter(capacity: 128)
         func append(_ text: String, _ bytes: inout ByteWriter) {
             bytes.append(bigEndian: UInt32(truncatingIfNeeded: text.utf8.count))
@@ -18,7 +18,7 @@ extension KeyedHash {
     }
 
     /// One state of a replica: what the sketch holds.
-    public func item(replica: UInt64, registration: UInt64) -> UInt64 { pair(replica, registration) }
+    package func item(replica: UInt64, registration: UInt64) -> UInt64 { pair(replica, registration) }
 
     /// The replica's DataVersion, for the digest that tells "same content, other version".
     func version(_ version: RegistrationVersion, of replica: UInt64) -> UInt64 {

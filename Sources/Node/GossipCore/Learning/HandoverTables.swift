@@ -1,7 +1,7 @@
 import Basics
 
 /// What a handover shows of a node's tables: all that is served, by hearsay too. Nothing else may look at it (rule R1).
-public protocol HandoverTables: ~Copyable {
+package protocol HandoverTables: ~Copyable {
     /// The first one whose number is at least `number`; nil when there is none.
     func served(from number: UInt64) -> ServedRegistration?
     /// Appends the images of those with these numbers, in this order, as `FirstHandTables.encodeImages` does.
@@ -12,5 +12,5 @@ public protocol HandoverTables: ~Copyable {
 
 extension HandoverTables where Self: ~Copyable {
     /// None, for tables that do not hand their key-values over.
-    public var keyValueTable: [String: [String: String]] { [:] }
+    package var keyValueTable: [String: [String: String]] { [:] }
 }

@@ -5,7 +5,7 @@ import Basics
 // lost its stamp, and so has a value that the file does not list at all.
 
 /// The stamps of all key-values and deletions, as they are kept beside the key-value configuration.
-public struct KeyValueStamps: Hashable, Sendable {
+package struct KeyValueStamps: Hashable, Sendable {
     struct Entry: Hashable, Sendable {
         /// 0 for a value from before replication. From `HybridClock.highest` on: the stamp was lost, and the rest is the first
         /// that is surely later.
@@ -23,10 +23,10 @@ public struct KeyValueStamps: Hashable, Sendable {
     package var recordedNamespaces: Set<String>?
 
     /// None.
-    public init() {}
+    package init() {}
 
     /// Whether they need a file. Where only one namespace is replicated, there is none until that is written to.
-    public var needFile: Bool { recordedNamespaces == nil || forgotten > 0 || !entries.isEmpty }
+    package var needFile: Bool { recordedNamespaces == nil || forgotten > 0 || !entries.isEmpty }
 
     /// Removes and returns the stamps of the namespaces that match.
     mutating func take(where matches: (_ namespace: String) -> Bool) -> KeyValueStamps {
@@ -39,7 +39,7 @@ public struct KeyValueStamps: Hashable, Sendable {
     mutating func add(_ other: KeyValueStamps) { entries.merge(other.entries) { own, _ in own } }
 
     /// A write with its stamp; 0 for a peer's value from before replication.
-    public mutating func record(namespace: String, key: String, value: String?, stamp: UInt64, node: String) {
+    package mutating func record(namespace: String, key: String, value: String?, stamp: UInt64, node: String) {
         guard recordedNamespaces?.contains(namespace) ?? true else { return }
         let key = OperationLog.Key(namespace: namespace, key: key)
         if let known = entries[key]?.stamp, stamp > 0, known < HybridClock.highest, stamp < known { return }
@@ -48,13 +48,13 @@ public struct KeyValueStamps: Hashable, Sendable {
     }
 
     /// The stamp of a key's last write; 0 without one.
-    public func stamp(namespace: String, key: String) -> UInt64 {
+    package func stamp(namespace: String, key: String) -> UInt64 {
         let stamp = entries[OperationLog.Key(namespace: namespace, key: key)]?.stamp ?? 0
         return stamp < HybridClock.highest ? stamp : 0
     }
 
     /// Deletions with this stamp or an older one are remembered no more.
-    public mutating func forget(upTo stamp: UInt64) {
+    package mutating func forget(upTo stamp: UInt64) {
         guard stamp > forgotten else { return }
         forgotten = stamp
         entries = entries.filter { $0.value.valueHash != nil || $0.value.stamp > stamp }
@@ -79,7 +79,7 @@ public struct KeyValueStamps: Hashable, Sendable {
     ///
     /// An entry: namespace and key (varint length, UTF-8), stamp (8), node (varint length, UTF-8), 0 for a deletion, or 1
     /// and the hash of the value (8). The hash has no key: it protects from accidents.
-    public func encoded() -> [UInt8] {
+    package func encoded() -> [UInt8] {
         var output = ByteWriter(capacity: 4_096)
         output.append(utf8: Self.magic)
         output.append(bigEndian: forgotten)
@@ -99,7 +99,7 @@ public struct KeyValueStamps: Hashable, Sendable {
     /// Reads the file.
     ///
     /// - Throws: when it is damaged.
-    public init(decoding bytes: [UInt8]) throws(GossipFormatError) {
+    package init(decoding bytes: [UInt8]) throws(GossipFormatError) {
         let read = bytes.withUnsafeBytes { bytes in
             Result { () throws(GossipFormatError) in try KeyValueStamps(bytes) }
         }
@@ -131,16 +131,16 @@ public struct KeyValueStamps: Hashable, Sendable {
 }
 
 /// What is left of the stamps at a start.
-public struct KeptStamps: Sendable {
+package struct KeptStamps: Sendable {
     /// Those that were found. A value that they do not list may have been written at any time before this start.
-    public var stamps = KeyValueStamps()
+    package var stamps = KeyValueStamps()
     /// The file was damaged: the stamps are from elsewhere, some may be old and some missing.
-    public var isDamaged = false
+    package var isDamaged = false
     /// The key-value configuration is whole: a key that has a stamp and no value was deleted.
-    public var hasAllValues = false
+    package var hasAllValues = false
 
     /// None.
-    public init() {}
+    package init() {}
 }
 
 extension OperationLog {

@@ -8,9 +8,9 @@ import Basics
 /// Feed it run after run, from symbol 0 on; it keeps its state, so that more symbols never restart it. Both sketches
 /// must stay as they were (one epoch each): the decoder holds its own copy of the local one. Work is bounded by the
 /// symbols received: no more items are taken out than there are symbols, about 16 steps for each.
-public struct SketchDecoder: Sendable {
+package struct SketchDecoder: Sendable {
     /// What the symbols so far say.
-    public enum Outcome: Hashable, Sendable {
+    package enum Outcome: Hashable, Sendable {
         /// Not decoded yet; ask for more symbols of the same prefix.
         case needsMore
         /// The whole difference: every symbol is explained.
@@ -20,7 +20,7 @@ public struct SketchDecoder: Sendable {
     }
 
     /// Why decoding ended without a difference.
-    public enum Failure: Hashable, Sendable {
+    package enum Failure: Hashable, Sendable {
         /// The run does not follow the last one, or reaches beyond the local prefix.
         case outOfOrder
         /// The local prefix is used up.
@@ -30,9 +30,9 @@ public struct SketchDecoder: Sendable {
     }
 
     /// The verdict on all runs received.
-    public private(set) var outcome = Outcome.needsMore
+    package private(set) var outcome = Outcome.needsMore
     /// Symbols received so far, which is also the index of the next one wanted.
-    public var received: Int { cells.count }
+    package var received: Int { cells.count }
 
     private let local: Sketch
     private var cells: [SketchSymbol] = []
@@ -60,11 +60,11 @@ public struct SketchDecoder: Sendable {
     }
 
     /// Starts without any symbol of the peer.
-    public init(local: Sketch) { self.local = local }
+    package init(local: Sketch) { self.local = local }
 
     /// Takes the next symbols and decodes as far as they allow. Once decoded or failed, further runs change nothing.
     @discardableResult
-    public mutating func receive(_ run: SymbolRun) -> Outcome {
+    package mutating func receive(_ run: SymbolRun) -> Outcome {
         guard outcome == .needsMore else { return outcome }
         guard run.first == received, run.symbols.count <= local.symbols.count - received else {
             outcome = .failed(.outOfOrder)

@@ -7,17 +7,17 @@
 /// telescoping product of n/(n+2) for n = i+1 ... j, that is (i+1)(i+2) / ((j+1)(j+2)). With U drawn evenly from 1 ...
 /// 2^32, the next index is therefore the smallest j with U(j+1)(j+2) > 2^32 (i+1)(i+2): one division and one integer
 /// square root, exact but for the 2^-32 grain of U.
-public struct SymbolIndices: Sendable {
+package struct SymbolIndices: Sendable {
     /// The index the sequence stands at; `SketchLimits.symbols` once it has passed the end. Starts at 0: symbol 0 holds
     /// every item.
-    public private(set) var current = 0
+    package private(set) var current = 0
     private var state: UInt64
 
     /// The sequence of the item whose keyed hash is `check`, so that nobody without the key can foresee it.
-    public init(check: UInt64) { state = check }
+    package init(check: UInt64) { state = check }
 
     /// Moves to the next index.
-    public mutating func advance() {
+    package mutating func advance() {
         state &+= 0x9E37_79B9_7F4A_7C15
         current = SymbolIndices.successor(of: current, draw: UInt32(truncatingIfNeeded: mixed(state) >> 32))
     }

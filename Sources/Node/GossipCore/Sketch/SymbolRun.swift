@@ -12,16 +12,16 @@ import Basics
 /// | zigzag varint | count less the count to be expected at this index, 1 byte nearly always |
 ///
 /// The expected count of symbol i of N items is 2N/(i+2), rounded half up: the receiver computes it too.
-public struct SymbolRun: Hashable, Sendable {
+package struct SymbolRun: Hashable, Sendable {
     /// Index of the first symbol.
-    public var first: Int
+    package var first: Int
     /// Items in the sender's set, which is the count of its symbol 0.
-    public var itemCount: Int
+    package var itemCount: Int
     /// The symbols.
-    public var symbols: [SketchSymbol]
+    package var symbols: [SketchSymbol]
 
     /// A run; within the limits of `SketchLimits`.
-    public init(first: Int, itemCount: Int, symbols: [SketchSymbol]) {
+    package init(first: Int, itemCount: Int, symbols: [SketchSymbol]) {
         precondition(
             first >= 0 && symbols.count <= SketchLimits.symbolsPerRun && first + symbols.count <= SketchLimits.symbols
                 && (0...SketchLimits.items).contains(itemCount),
@@ -32,7 +32,7 @@ public struct SymbolRun: Hashable, Sendable {
     }
 
     /// Appends the bytes of the run.
-    public func encode(into output: inout ByteWriter) {
+    package func encode(into output: inout ByteWriter) {
         output.append(varint: UInt64(first))
         output.append(varint: UInt64(symbols.count))
         output.append(varint: UInt64(itemCount))
@@ -46,7 +46,7 @@ public struct SymbolRun: Hashable, Sendable {
     /// Reads one run and leaves the reader behind it; throws on anything but the bytes `encode` can write.
     ///
     /// Allocates no more than 24 bytes for each 17 that are really there.
-    public init(decoding reader: inout ByteReader) throws(GossipFormatError) {
+    package init(decoding reader: inout ByteReader) throws(GossipFormatError) {
         first = try reader.readVarint(atMost: SketchLimits.symbols, "first symbol")
         let number = try reader.readVarint(
             atMost: min(SketchLimits.symbolsPerRun, SketchLimits.symbols - first), "number of symbols")

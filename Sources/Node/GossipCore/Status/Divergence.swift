@@ -2,7 +2,7 @@ import Basics
 import ProblemCatalogue
 
 /// How what two nodes heard themselves differs.
-public enum DivergenceKind: UInt8, Hashable, Comparable, Sendable, CaseIterable {
+package enum DivergenceKind: UInt8, Hashable, Comparable, Sendable, CaseIterable {
     /// The peer has a replica that this node lacks.
     case missingHere
     /// This node has a replica that the peer lacks.
@@ -27,10 +27,10 @@ public enum DivergenceKind: UInt8, Hashable, Comparable, Sendable, CaseIterable 
     case configuration
 
     /// As status and commands spell it.
-    public var name: String { "\(self)" }
+    package var name: String { "\(self)" }
 
     /// In the order of urgency, as listed above.
-    public static func < (left: DivergenceKind, right: DivergenceKind) -> Bool { left.rawValue < right.rawValue }
+    package static func < (left: DivergenceKind, right: DivergenceKind) -> Bool { left.rawValue < right.rawValue }
 
     /// Whether one exchange proves it. The others may be a change that is on its way to both nodes, and are reported only when they
     /// last.
@@ -43,21 +43,21 @@ public enum DivergenceKind: UInt8, Hashable, Comparable, Sendable, CaseIterable 
 }
 
 /// One difference between this node and a peer.
-public struct Divergence: Hashable, Sendable {
+package struct Divergence: Hashable, Sendable {
     /// How they differ.
-    public var kind: DivergenceKind
+    package var kind: DivergenceKind
     /// The peer.
-    public var peer: String
+    package var peer: String
     /// The replica it is about; nil when it is about none, or when its name is not known yet.
-    public var replica: ReplicaIdentity?
+    package var replica: ReplicaIdentity?
     /// Since when it is known here.
-    public var since: Instant
+    package var since: Instant
     /// Whether it has lasted long enough to be told.
-    public var isReported: Bool
+    package var isReported: Bool
     /// What differs, in one line.
-    public var text: String
+    package var text: String
     /// What to do about it.
-    public var advice: String
+    package var advice: String
     /// The problem with its parameters, if kind, peer and replica do not describe it fully.
     package var statement: Statement?
 }

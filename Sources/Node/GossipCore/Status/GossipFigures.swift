@@ -1,49 +1,49 @@
 import Basics
 
 /// What monitoring wants to know of a node's gossip; read without walking over replicas or divergences.
-public struct GossipFigures: Hashable, Sendable {
-    public struct Peer: Hashable, Sendable {
-        public var name: String
-        public var isConnected: Bool
+package struct GossipFigures: Hashable, Sendable {
+    package struct Peer: Hashable, Sendable {
+        package var name: String
+        package var isConnected: Bool
         /// What it says of itself; nil before its first digest on this link.
-        public var state: NodeState?
-        public var exchanges: Int
+        package var state: NodeState?
+        package var exchanges: Int
         /// Since the last one; nil before the first.
-        public var sinceExchange: Duration?
+        package var sinceExchange: Duration?
         /// Of the last one.
-        public var roundTrip: Duration
+        package var roundTrip: Duration
         /// Time that its clock has lost, as far as seen.
-        public var stalled: Duration
+        package var stalled: Duration
         /// Divergences from it, those that are too young to be reported among them; only kinds of which there is one.
-        public var divergences: [DivergenceKind: Int]
+        package var divergences: [DivergenceKind: Int]
     }
 
-    public var state: NodeState
+    package var state: NodeState
     /// 0 is well, 8 is worst.
-    public var localHealth: Int
+    package var localHealth: Int
     /// First-hand replicas that have been silent for unusually long.
-    public var late: Int
+    package var late: Int
     /// Replicas served by hearsay.
-    public var learned: Int
-    public var tombstones: Int
-    public var floors: Int
+    package var learned: Int
+    package var tombstones: Int
+    package var floors: Int
     /// Divergences that found no room.
-    public var uncountedDivergences: Int
+    package var uncountedDivergences: Int
     /// Time that this node's own clock has lost, as far as seen.
-    public var stalled: Duration
+    package var stalled: Duration
     /// In the order of the configuration.
-    public var peers: [Peer]
+    package var peers: [Peer]
 }
 
 extension Gossip {
     /// The brokers whose heartbeats reach a peer but not this node, in no particular order and possibly repeated.
-    public var cutOffBrokers: [ReplicaIdentity] {
+    package var cutOffBrokers: [ReplicaIdentity] {
         divergences.table.entries.compactMap { key, entry in
             key.kind == .lateHere || key.kind == .missingHere ? entry.divergence.replica : nil
         }
     }
 
-    public func figures(now: Instant) -> GossipFigures {
+    package func figures(now: Instant) -> GossipFigures {
         return GossipFigures(
             state: state, localHealth: context.localHealth.score, late: own.late.count, learned: learned.count,
             tombstones: witnesses.departures.tombstones.count, floors: witnesses.departures.floors.count,

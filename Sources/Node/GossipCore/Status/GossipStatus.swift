@@ -2,35 +2,35 @@ import Basics
 import Serving
 
 /// A node's account of its gossip at one moment: what `hearsay status`, `diff` and `explain` show.
-public struct GossipStatus: Hashable, Sendable {
+package struct GossipStatus: Hashable, Sendable {
     /// A peer as this node sees it.
-    public struct Peer: Hashable, Sendable {
-        public var name: String
-        public var isConnected: Bool
+    package struct Peer: Hashable, Sendable {
+        package var name: String
+        package var isConnected: Bool
         /// For how long it has not taken part; nil while it does.
-        public var down: Duration?
+        package var down: Duration?
         /// Its present life, once it has said so.
-        public var incarnation: UInt64?
+        package var incarnation: UInt64?
         /// Its last digest on this link.
-        public var digest: Digest?
+        package var digest: Digest?
         /// Whether the sets of registrations are equal; nil while that is not known.
-        public var agrees: Bool?
+        package var agrees: Bool?
         /// Since the last exchange.
-        public var sinceExchange: Duration?
+        package var sinceExchange: Duration?
         /// Of the last exchange.
-        public var roundTrip: Duration
+        package var roundTrip: Duration
         /// How far the difference of the clocks is unknown.
-        public var offsetUncertainty: Duration?
+        package var offsetUncertainty: Duration?
         /// Time that its clock has lost, as far as seen.
-        public var stalled: Duration
-        public var exchanges: Int
-        public var problem: String?
+        package var stalled: Duration
+        package var exchanges: Int
+        package var problem: String?
     }
 
     /// A replica about which there is more to say than that it was heard.
-    public struct Replica: Hashable, Sendable {
+    package struct Replica: Hashable, Sendable {
         /// How it comes to be served.
-        public enum Source: String, Hashable, Sendable {
+        package enum Source: String, Hashable, Sendable {
             /// First-hand, and silent for unusually long.
             case late
             /// First-hand, and kept because a peer heard it.
@@ -39,53 +39,53 @@ public struct GossipStatus: Hashable, Sendable {
             case learned
         }
 
-        public var identity: ReplicaIdentity
-        public var source: Source
+        package var identity: ReplicaIdentity
+        package var source: Source
         /// Since this node heard it; nil for a learned one.
-        public var age: Duration?
+        package var age: Duration?
         /// Of a learned one: how old its last sign of life is at the most.
-        public var oldest: Duration?
-        public var timeout: Duration
+        package var oldest: Duration?
+        package var timeout: Duration
         /// How long it is still served without further evidence.
-        public var remaining: Duration?
+        package var remaining: Duration?
         /// Known from a snapshot only.
-        public var isProvisional: Bool
+        package var isProvisional: Bool
         /// What each peer said last.
-        public var evidence: [Testimony]
+        package var evidence: [Testimony]
         /// By peer's name: the time since its last heartbeat or answer there, if the peers were asked lately.
-        public var signs: [String: Duration] = [:]
+        package var signs: [String: Duration] = [:]
     }
 
     /// What one peer said of a replica.
-    public struct Testimony: Hashable, Sendable {
-        public var peer: String
+    package struct Testimony: Hashable, Sendable {
+        package var peer: String
         /// The age at most, now.
-        public var age: Duration
-        public var isConnected: Bool
+        package var age: Duration
+        package var isConnected: Bool
     }
 
-    public var state: NodeState
+    package var state: NodeState
     /// 0 is well, 8 is worst.
-    public var localHealth: Int
+    package var localHealth: Int
     /// Since the start of gossip.
-    public var uptime: Duration
+    package var uptime: Duration
     /// The longest time that the warm-up can still take; nil unless the node is warming up.
-    public var warmUpLeft: Duration?
+    package var warmUpLeft: Duration?
     /// In the order of the configuration.
-    public var peers: [Peer]
+    package var peers: [Peer]
     /// The most urgent first.
-    public var divergences: [Divergence]
+    package var divergences: [Divergence]
     /// Late, protected and learned replicas, by name.
-    public var replicas: [Replica]
-    public var tombstones: Int
-    public var floors: Int
+    package var replicas: [Replica]
+    package var tombstones: Int
+    package var floors: Int
     /// Time that this node's own clock has lost, as far as seen.
-    public var stalled: Duration
+    package var stalled: Duration
 }
 
 extension Gossip {
     /// The account; costs what is late, learned or different, not what is well.
-    public func status(tables: borrowing some FirstHandTables & ~Copyable, now: Instant) -> GossipStatus {
+    package func status(tables: borrowing some FirstHandTables & ~Copyable, now: Instant) -> GossipStatus {
         GossipStatus(
             state: state, localHealth: context.localHealth.score, uptime: now - context.startedAt,
             warmUpLeft: state == .warming

@@ -3,68 +3,68 @@ import Basics
 // Read-only looks into the gossip core, for the simulator's checks and for tests. Nothing here decides anything.
 
 /// What one peer said of one replica, as this node keeps it.
-public struct InspectedEvidence: Hashable, Sendable {
-    public var peer: String
+package struct InspectedEvidence: Hashable, Sendable {
+    package var peer: String
     /// The newest sign of life told.
-    public var life: AgeBound
+    package var life: AgeBound
     /// The newest that counts.
-    public var trusted: AgeBound?
+    package var trusted: AgeBound?
     /// Whether the peer's connection to the replica was open.
-    public var isConnected: Bool
+    package var isConnected: Bool
     /// The life of the peer that answered last.
-    public var incarnation: UInt64?
+    package var incarnation: UInt64?
 }
 
 /// A peer, as this node knows it.
-public struct InspectedPeer: Hashable, Sendable {
-    public var name: String
-    public var isLinked: Bool
-    public var isWitness: Bool
-    public var incarnation: UInt64?
+package struct InspectedPeer: Hashable, Sendable {
+    package var name: String
+    package var isLinked: Bool
+    package var isWitness: Bool
+    package var incarnation: UInt64?
     /// Its last digest on this link.
-    public var digest: Digest?
+    package var digest: Digest?
     /// Its clock at the first contact with this life.
-    public var firstContact: Instant?
+    package var firstContact: Instant?
     /// How far the difference of the two clocks is unknown; zero before contact.
-    public var offsetWidth: Duration
+    package var offsetWidth: Duration
     /// Time that its clock was found to have lost.
-    public var stalled: Duration
+    package var stalled: Duration
     /// When the last exchange ended, and how long it took.
-    public var lastExchange: Instant?
-    public var roundTrip: Duration
-    public var nonces: [UInt64]
+    package var lastExchange: Instant?
+    package var roundTrip: Duration
+    package var nonces: [UInt64]
     /// The roots that the known difference belongs to.
-    public var comparedOwn: SketchSymbol?
-    public var comparedPeer: SketchSymbol?
+    package var comparedOwn: SketchSymbol?
+    package var comparedPeer: SketchSymbol?
     /// Items of ours that it lacks.
-    public var onlyHere: [UInt64]
+    package var onlyHere: [UInt64]
     /// Items of its that we lack, named and not.
-    public var onlyThere: [UInt64]
+    package var onlyThere: [UInt64]
 }
 
 /// A learned replica, as the core knows it.
-public struct InspectedLearned: Hashable, Sendable {
-    public var identity: ReplicaIdentity
+package struct InspectedLearned: Hashable, Sendable {
+    package var identity: ReplicaIdentity
     /// Known from a snapshot only.
-    public var isProvisional: Bool
-    public var usableUntil: Instant
+    package var isProvisional: Bool
+    package var usableUntil: Instant
 }
 
 /// How much the core keeps.
-public struct GossipSizes: Hashable, Sendable {
+package struct GossipSizes: Hashable, Sendable {
     /// Replicas with evidence.
-    public var evidence: Int
-    public var tombstones: Int
-    public var floors: Int
-    public var divergences: Int
-    public var links: Int
-    public var peers: Int
-    public var reconciliations: Int
+    package var evidence: Int
+    package var tombstones: Int
+    package var floors: Int
+    package var divergences: Int
+    package var links: Int
+    package var peers: Int
+    package var reconciliations: Int
 }
 
 extension Gossip {
     /// What the peers said of the replica, in the order of the peers.
-    public func inspectEvidence(of replica: UInt64) -> [InspectedEvidence] {
+    package func inspectEvidence(of replica: UInt64) -> [InspectedEvidence] {
         witnesses.evidence.evidence(of: replica).map { peer, known in
             InspectedEvidence(
                 peer: peers[peer].name, life: known.life, trusted: known.trusted, isConnected: known.isConnected,
@@ -72,12 +72,12 @@ extension Gossip {
         }
     }
 
-    public var hasInspectedEvidence: Bool { witnesses.evidence.replicaCount > 0 }
+    package var hasInspectedEvidence: Bool { witnesses.evidence.replicaCount > 0 }
 
     /// Grows whenever `inspectEvidence` may have changed.
-    public var inspectedEvidenceRevision: Int { witnesses.evidence.revision }
+    package var inspectedEvidenceRevision: Int { witnesses.evidence.revision }
 
-    public var inspectedPeers: [InspectedPeer] { peers.map { inspectPeer($0) } }
+    package var inspectedPeers: [InspectedPeer] { peers.map { inspectPeer($0) } }
 
     private func inspectPeer(_ peer: Peer) -> InspectedPeer {
         var nonces: [UInt64] = []
@@ -98,7 +98,7 @@ extension Gossip {
     /// - Parameters:
     ///   - place: the only peer that may have changed; nil: any may.
     ///   - changed: gets the place of each peer that is another than before, and what it was; nil for a new one.
-    public func updateInspected(
+    package func updateInspected(
         _ known: inout [InspectedPeer], at place: Int? = nil, changed: inout [(place: Int, old: InspectedPeer?)]
     ) {
         let places = place.map { $0..<$0 + 1 } ?? peers.indices
@@ -144,13 +144,13 @@ extension Gossip {
     }
 
     /// Changes whenever anything was received, sent or decided.
-    public var inspectionTick: Int {
+    package var inspectionTick: Int {
         counters.framesReceived + counters.framesSent + counters.malformedFrames + counters.holds + counters.learned
             + counters.refusedLinks + periods
     }
 
     /// The stamp of each key-value known, by `namespace/key`.
-    public var inspectedStamps: [String: UInt64] {
+    package var inspectedStamps: [String: UInt64] {
         var stamps: [String: UInt64] = [:]
         let operations = writes.operations
         for key in operations.sortedKeys { stamps["\(key.namespace)/\(key.key)"] = operations[key]?.stamp }
@@ -158,7 +158,7 @@ extension Gossip {
     }
 
     /// What is learned, by replica hash.
-    public var inspectedLearned: [InspectedLearned] {
+    package var inspectedLearned: [InspectedLearned] {
         learned.all.map { replica, entry in
             (
                 replica,
@@ -169,27 +169,27 @@ extension Gossip {
     }
 
     /// The goodbye that is remembered of a replica, and until when.
-    public func inspectTombstone(of replica: UInt64) -> (event: AgeBound, keptUntil: Instant)? {
+    package func inspectTombstone(of replica: UInt64) -> (event: AgeBound, keptUntil: Instant)? {
         witnesses.departures.tombstones[replica].map { ($0.event, $0.keptUntil) }
     }
 
     /// All goodbyes: until when each is to be kept.
-    public var inspectedTombstones: [Instant] { witnesses.departures.tombstones.values.map(\.keptUntil) }
+    package var inspectedTombstones: [Instant] { witnesses.departures.tombstones.values.map(\.keptUntil) }
 
     /// The items of the first-hand set, in order, and the sketch's root.
-    public var inspectedItems: (items: [UInt64], root: SketchSymbol) {
+    package var inspectedItems: (items: [UInt64], root: SketchSymbol) {
         (own.all.map(\.item).sorted(), own.sketch.root)
     }
 
     /// What it would tell its peers now.
-    public var inspectedDigest: Digest { digest }
+    package var inspectedDigest: Digest { digest }
 
-    public var inspectedRoot: SketchSymbol { own.sketch.root }
+    package var inspectedRoot: SketchSymbol { own.sketch.root }
 
     /// Time that this node's own clock is believed to have lost, in all.
-    public var inspectedStall: Duration { clocks.ledger.total + clocks.ledger.waited }
+    package var inspectedStall: Duration { clocks.ledger.total + clocks.ledger.waited }
 
-    public var inspectedSizes: GossipSizes {
+    package var inspectedSizes: GossipSizes {
         GossipSizes(
             evidence: witnesses.evidence.replicaCount, tombstones: witnesses.departures.tombstones.count,
             floors: witnesses.departures.floors.count, divergences: divergences.table.entries.count,

@@ -9,16 +9,16 @@ import Basics
 ///
 /// An age above `ClockRate.longestAge` (30 days) travels as 2,592,000,001: older than any use. `AgeBound` refuses it.
 /// Whether the connection is open stands in the byte before, together with whether there is anything to report.
-public struct ReportedHearing: Hashable, Sendable {
+package struct ReportedHearing: Hashable, Sendable {
     /// Time since the last sign of life, on the reporter's clock (`AgeBound.reportedAge`).
-    public var age: Duration
+    package var age: Duration
     /// Time since the last registration; at least `age`, since that is a sign of life too.
-    public var registrationAge: Duration
+    package var registrationAge: Duration
     /// Whether the connection of the last registration is open.
-    public var isConnected: Bool
+    package var isConnected: Bool
 
     /// Puts the parts together; a registration age below `age` is raised to it.
-    public init(age: Duration, registrationAge: Duration, isConnected: Bool) {
+    package init(age: Duration, registrationAge: Duration, isConnected: Bool) {
         self.age = age
         self.registrationAge = max(age, registrationAge)
         self.isConnected = isConnected
@@ -59,28 +59,28 @@ enum Presence: UInt8 {
 /// | 1 | 0 no first-hand entry (and the end), 1 heard and its connection closed, 2 heard and connected |
 /// | 2 varints | `ReportedHearing` |
 /// | 8 | registration hash |
-public struct AgeReport: Hashable, Sendable {
+package struct AgeReport: Hashable, Sendable {
     /// What is told when there is a first-hand entry.
-    public struct Heard: Hashable, Sendable {
+    package struct Heard: Hashable, Sendable {
         /// When.
-        public var hearing: ReportedHearing
+        package var hearing: ReportedHearing
         /// What it registered (`RegistrationSummary.registrationHash`).
-        public var registrationHash: UInt64
+        package var registrationHash: UInt64
 
         /// Puts the parts together.
-        public init(hearing: ReportedHearing, registrationHash: UInt64) {
+        package init(hearing: ReportedHearing, registrationHash: UInt64) {
             self.hearing = hearing
             self.registrationHash = registrationHash
         }
     }
 
     /// Keyed hash of the replica's identity.
-    public var replica: UInt64
+    package var replica: UInt64
     /// Nil when this node has no first-hand entry.
-    public var heard: Heard?
+    package var heard: Heard?
 
     /// Puts the parts together.
-    public init(replica: UInt64, heard: Heard?) {
+    package init(replica: UInt64, heard: Heard?) {
         self.replica = replica
         self.heard = heard
     }

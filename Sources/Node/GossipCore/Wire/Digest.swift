@@ -14,30 +14,30 @@ import Basics
 /// | 8 | digest of the key-value configuration |
 /// | 8 | digest of what operators changed (permissions, topics) |
 /// | 4 | epoch of the sketch |
-public struct Digest: Hashable, Sendable {
+package struct Digest: Hashable, Sendable {
     /// How far the node's word counts.
-    public var state: NodeState
+    package var state: NodeState
     /// What it may do.
-    public var mode: GossipMode
+    package var mode: GossipMode
     /// Its own doubt in itself, 0 to 8 (Lifeguard).
-    public var localHealth: Int
+    package var localHealth: Int
     /// Replicas heard first-hand.
-    public var replicas: Int
+    package var replicas: Int
     /// Those of them that are late.
-    public var late: Int
+    package var late: Int
     /// Symbol 0 of the registration sketch.
-    public var root: SketchSymbol
+    package var root: SketchSymbol
     /// XOR over the replicas' versions: explains a difference, decides none.
-    public var versionXor: UInt64
+    package var versionXor: UInt64
     /// Digest of the key-value configuration.
-    public var keyValueDigest: UInt64
+    package var keyValueDigest: UInt64
     /// Digest of what operators changed.
-    public var administrationDigest: UInt64
+    package var administrationDigest: UInt64
     /// Raised whenever the sketch changes, so that symbols of two states are never mixed.
-    public var epoch: UInt32
+    package var epoch: UInt32
 
     /// Puts the parts together.
-    public init(
+    package init(
         state: NodeState, mode: GossipMode, localHealth: Int, replicas: Int, late: Int, root: SketchSymbol,
         versionXor: UInt64, keyValueDigest: UInt64, administrationDigest: UInt64, epoch: UInt32
     ) {

@@ -6,14 +6,14 @@ import Basics
 /// |---|---|
 /// | 8 | keyed hash of the replica's identity |
 /// | 1 | `Doubt` |
-public struct DoubtReport: Hashable, Sendable {
+package struct DoubtReport: Hashable, Sendable {
     /// Keyed hash of the replica's identity.
-    public var replica: UInt64
+    package var replica: UInt64
     /// What has happened.
-    public var doubt: Doubt
+    package var doubt: Doubt
 
     /// Puts the parts together.
-    public init(replica: UInt64, doubt: Doubt) { (self.replica, self.doubt) = (replica, doubt) }
+    package init(replica: UInt64, doubt: Doubt) { (self.replica, self.doubt) = (replica, doubt) }
 }
 
 extension GossipMessage {
@@ -23,12 +23,12 @@ extension GossipMessage {
     /// | bytes | meaning |
     /// |---|---|
     /// | varint, 9 each | `DoubtReport`, at most 1,024 |
-    public struct Doubts: Hashable, Sendable {
+    package struct Doubts: Hashable, Sendable {
         /// At most `WireLimits.asks`.
-        public var reports: [DoubtReport]
+        package var reports: [DoubtReport]
 
         /// Puts the parts together.
-        public init(reports: [DoubtReport]) { self.reports = reports }
+        package init(reports: [DoubtReport]) { self.reports = reports }
     }
 }
 

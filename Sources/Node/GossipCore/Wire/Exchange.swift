@@ -12,20 +12,20 @@ extension GossipMessage {
     /// | `Digest` | what the sender holds |
     /// | varint, 8 each | hashes of the replicas asked about, at most 1,024 |
     /// | 0, or 1 and varint | how much the receiver's clock lost at the last exchange, milliseconds |
-    public struct Syn: Hashable, Sendable {
+    package struct Syn: Hashable, Sendable {
         /// Fresh and random; the answer must echo it.
-        public var nonce: UInt64
+        package var nonce: UInt64
         /// The sender's clock as it writes this.
-        public var clock: Instant
+        package var clock: Instant
         /// What the sender holds.
-        public var digest: Digest
+        package var digest: Digest
         /// Hashes of the replicas the sender wants ages of; at most `WireLimits.asks`.
-        public var asks: [UInt64]
+        package var asks: [UInt64]
         /// How much the receiver's clock was found to have lost, at most.
-        public var stall: Duration?
+        package var stall: Duration?
 
         /// Puts the parts together.
-        public init(nonce: UInt64, clock: Instant, digest: Digest, asks: [UInt64] = [], stall: Duration? = nil) {
+        package init(nonce: UInt64, clock: Instant, digest: Digest, asks: [UInt64] = [], stall: Duration? = nil) {
             self.nonce = nonce
             self.clock = clock
             self.digest = digest
@@ -45,24 +45,24 @@ extension GossipMessage {
     /// | varint, `AgeReport` each | answers to what was asked, at most 1,024 |
     /// | varint, 8 each | hashes of the replicas asked about, at most 1,024 |
     /// | 0, or 1 and varint | how much the receiver's clock lost, milliseconds |
-    public struct SynAck: Hashable, Sendable {
+    package struct SynAck: Hashable, Sendable {
         /// The nonce of the frame it answers.
-        public var echo: UInt64
+        package var echo: UInt64
         /// Fresh and random; `Ack` must echo it.
-        public var nonce: UInt64
+        package var nonce: UInt64
         /// The sender's clock as it writes this: after it received the request.
-        public var clock: Instant
+        package var clock: Instant
         /// What the sender holds.
-        public var digest: Digest
+        package var digest: Digest
         /// What it heard itself of the replicas asked about; at most `WireLimits.asks`.
-        public var ages: [AgeReport]
+        package var ages: [AgeReport]
         /// Hashes of the replicas the sender wants ages of; at most `WireLimits.asks`.
-        public var asks: [UInt64]
+        package var asks: [UInt64]
         /// How much the receiver's clock was found to have lost, at most.
-        public var stall: Duration?
+        package var stall: Duration?
 
         /// Puts the parts together.
-        public init(
+        package init(
             echo: UInt64, nonce: UInt64, clock: Instant, digest: Digest, ages: [AgeReport] = [],
             asks: [UInt64] = [], stall: Duration? = nil
         ) {
@@ -83,16 +83,16 @@ extension GossipMessage {
     /// | 8 | nonce of the `SynAck` |
     /// | 8 | clock, nanoseconds |
     /// | varint, `AgeReport` each | answers to what was asked, at most 1,024 |
-    public struct Ack: Hashable, Sendable {
+    package struct Ack: Hashable, Sendable {
         /// The nonce of the frame it answers.
-        public var echo: UInt64
+        package var echo: UInt64
         /// The sender's clock as it writes this.
-        public var clock: Instant
+        package var clock: Instant
         /// What it heard itself of the replicas asked about; at most `WireLimits.asks`.
-        public var ages: [AgeReport]
+        package var ages: [AgeReport]
 
         /// Puts the parts together.
-        public init(echo: UInt64, clock: Instant, ages: [AgeReport] = []) {
+        package init(echo: UInt64, clock: Instant, ages: [AgeReport] = []) {
             self.echo = echo
             self.clock = clock
             self.ages = ages

@@ -1,7 +1,7 @@
 /// Bytes of a peer that are not what they should be.
-public struct GossipFormatError: Error, Hashable, Sendable, CustomStringConvertible {
+package struct GossipFormatError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The kinds of fault.
-    public enum Code: Hashable, Sendable {
+    package enum Code: Hashable, Sendable {
         /// The bytes end too early.
         case truncated
         /// A number is written in more bytes than it needs, or does not fit its type.
@@ -17,16 +17,16 @@ public struct GossipFormatError: Error, Hashable, Sendable, CustomStringConverti
     }
 
     /// What is wrong.
-    public var code: Code
+    package var code: Code
     /// Where, for people; never holds bytes of the peer.
-    public var context: String
+    package var context: String
 
     /// An error.
-    public init(_ code: Code, _ context: String) {
+    package init(_ code: Code, _ context: String) {
         self.code = code
         self.context = context
     }
 
     /// Code and context in one line.
-    public var description: String { "gossip format: \(code): \(context)" }
+    package var description: String { "gossip format: \(code): \(context)" }
 }

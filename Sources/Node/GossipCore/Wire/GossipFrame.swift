@@ -12,9 +12,9 @@ import Basics
 /// | rest | payload, as its kind says |
 ///
 /// A frame of a version above 1 whose kind is unknown in that version is skipped. The handshake always has version 1.
-public enum GossipFrame {
+package enum GossipFrame {
     /// The version byte of every frame that has none of the contents below.
-    public static let version: UInt8 = 1
+    package static let version: UInt8 = 1
     /// Handovers.
     static let handoverVersion: UInt8 = 2
     /// Questions about answers to probes.
@@ -28,12 +28,12 @@ public enum GossipFrame {
     /// Silent brokers and ordered topics in handovers.
     static let silenceVersion: UInt8 = 7
     /// The version of the protocol. A peer whose handshake does not name it is refused.
-    public static let newestVersion: UInt8 = silenceVersion
+    package static let newestVersion: UInt8 = silenceVersion
     /// Bytes before the payload.
-    public static let headerBytes = 8
+    package static let headerBytes = 8
 
     /// What stands at the front of a stream of bytes.
-    public enum Progress: Hashable, Sendable {
+    package enum Progress: Hashable, Sendable {
         /// No whole frame yet; there must be at least `needed` bytes in all, more than there are now.
         case incomplete(needed: Int)
         /// The first so many bytes are one frame.
@@ -43,7 +43,7 @@ public enum GossipFrame {
     /// Looks for one frame at the front of `bytes`.
     ///
     /// Throws `.limit` when the length is impossible: the stream is lost then. Looks at nothing but the length.
-    public static func first(in bytes: UnsafeRawBufferPointer) throws(GossipFormatError) -> Progress {
+    package static func first(in bytes: UnsafeRawBufferPointer) throws(GossipFormatError) -> Progress {
         guard bytes.count >= 4 else { return .incomplete(needed: headerBytes) }
         let length = Int(UInt32(bigEndian: bytes.loadUnaligned(as: UInt32.self)))
         guard (headerBytes...WireLimits.frameBytes).contains(length) else {

@@ -1,7 +1,7 @@
 import Basics
 
 /// What two nodes say to each other, one frame each. Requests carry a nonce, answers echo it (rule R2).
-public enum GossipMessage: Hashable, Sendable {
+package enum GossipMessage: Hashable, Sendable {
     /// Opens a session, from the node that dialled.
     case hello(Hello)
     /// Accepts the session or says why not.
@@ -52,7 +52,7 @@ public enum GossipMessage: Hashable, Sendable {
     case keyValues(KeyValues)
 
     /// The byte that names a message in its header; none is ever used again for another. 13 and 14 are reserved.
-    public enum Kind: UInt8, Hashable, Sendable, CaseIterable {
+    package enum Kind: UInt8, Hashable, Sendable, CaseIterable {
         /// `GossipMessage.hello`.
         case hello = 1
         /// `GossipMessage.helloAck`.
@@ -115,7 +115,7 @@ public enum GossipMessage: Hashable, Sendable {
     }
 
     /// The kind of this message.
-    public var kind: Kind {
+    package var kind: Kind {
         switch self {
         case .hello: .hello
         case .helloAck: .helloAck
@@ -156,7 +156,7 @@ public enum GossipMessage: Hashable, Sendable {
     /// Appends the whole frame, header included.
     ///
     /// Traps when a part exceeds its limit or the frame `WireLimits.frameBytes`: the sender must have cut it to size.
-    public func encode(into output: inout ByteWriter) {
+    package func encode(into output: inout ByteWriter) {
         let start = output.count
         output.append(bigEndian: UInt32(0))
         output.append(version)
@@ -174,7 +174,7 @@ public enum GossipMessage: Hashable, Sendable {
     /// `encode` can write. Takes
     /// at most 14 times the memory of the bytes that are there (7, and arrays double), whatever they promise; 256
     /// items that were not found take 110 KB.
-    public static func decode(_ frame: UnsafeRawBufferPointer) throws(GossipFormatError) -> GossipMessage? {
+    package static func decode(_ frame: UnsafeRawBufferPointer) throws(GossipFormatError) -> GossipMessage? {
         guard case .frame(let length) = try GossipFrame.first(in: frame) else {
             throw GossipFormatError(.truncated, "frame")
         }
@@ -196,7 +196,7 @@ public enum GossipMessage: Hashable, Sendable {
     }
 
     /// Reads one whole frame from an array.
-    public static func decode(_ frame: [UInt8]) throws(GossipFormatError) -> GossipMessage? {
+    package static func decode(_ frame: [UInt8]) throws(GossipFormatError) -> GossipMessage? {
         // `withUnsafeBytes` of an array throws untyped errors only.
         try frame.withUnsafeBytes { frame in
             Result { () throws(GossipFormatError) in try decode(frame) }

@@ -12,25 +12,25 @@ import Basics
 /// | varint, 8 each | only with ordered topics: their hashes in ascending order, 0 to 1,024 |
 ///
 /// Of a learned one both ages are the oldest that the last sign of life can be. They are no evidence.
-public struct HandoverEntry: Hashable, Sendable {
+package struct HandoverEntry: Hashable, Sendable {
     /// Its item in the registration set of whoever heard it.
-    public var item: UInt64
+    package var item: UInt64
     /// What and when.
-    public var record: ReplicaRecord
+    package var record: ReplicaRecord
     /// Who told it to the sender; nil when the sender heard it itself.
-    public var origin: String?
+    package var origin: String?
 
     fileprivate static let (wipedFlag, silentFlag, orderedFlag): (UInt8, UInt8, UInt8) = (0x20, 0x40, 0x80)
 
     /// Puts the parts together.
-    public init(item: UInt64, record: ReplicaRecord, origin: String? = nil) {
+    package init(item: UInt64, record: ReplicaRecord, origin: String? = nil) {
         self.item = item
         self.record = record
         self.origin = origin
     }
 
     /// Bytes on the wire, exactly.
-    public var encodedSize: Int {
+    package var encodedSize: Int {
         let ordered = record.orderedTopics.map { WireSize.varint(UInt64($0.hashes.count)) + 8 * $0.hashes.count } ?? 0
         let optional = (origin.map(WireSize.text) ?? 0) + (record.silence.map(WireSize.span) ?? 0)
         return 9 + record.encodedSize + optional + ordered
@@ -55,18 +55,18 @@ extension GossipMessage {
     /// | 8 | clock, nanoseconds |
     /// | 8 | cursor |
     /// | varint | from where on the image at the cursor is wanted, at most 64 MiB |
-    public struct HandoverRequest: Hashable, Sendable {
+    package struct HandoverRequest: Hashable, Sendable {
         /// Fresh and random; the answer must echo it.
-        public var nonce: UInt64
+        package var nonce: UInt64
         /// The sender's clock as it writes this.
-        public var clock: Instant
+        package var clock: Instant
         /// 0 to begin, then what the last part said.
-        public var cursor: UInt64
+        package var cursor: UInt64
         /// How much of the image at the cursor is there already; 0 but for one that comes in parts.
-        public var imageOffset: Int
+        package var imageOffset: Int
 
         /// Puts the parts together.
-        public init(nonce: UInt64, clock: Instant, cursor: UInt64 = 0, imageOffset: Int = 0) {
+        package init(nonce: UInt64, clock: Instant, cursor: UInt64 = 0, imageOffset: Int = 0) {
             self.nonce = nonce
             self.clock = clock
             self.cursor = cursor
@@ -87,22 +87,22 @@ extension GossipMessage {
     ///
     /// The sender fills it up to `WireLimits.frameBytes`: `overhead`, each entry's `encodedSize`, and the images, or
     /// `ImageChunk.overhead` and the part.
-    public struct Handover: Hashable, Sendable {
+    package struct Handover: Hashable, Sendable {
         /// The nonce of the frame it answers.
-        public var echo: UInt64
+        package var echo: UInt64
         /// The sender's clock as it writes this: after it received the request.
-        public var clock: Instant
+        package var clock: Instant
         /// What to ask for when all of this part is there; 0 at the end.
-        public var nextCursor: UInt64
+        package var nextCursor: UInt64
         /// At most `WireLimits.handoverEntries`.
-        public var entries: [HandoverEntry]
+        package var entries: [HandoverEntry]
         /// The entries' images; empty with `part`.
-        public var images: [UInt8]
+        package var images: [UInt8]
         /// Part of the image of the only entry.
-        public var part: ImageChunk?
+        package var part: ImageChunk?
 
         /// Puts the parts together; with `part` there must be exactly one entry, and no images.
-        public init(
+        package init(
             echo: UInt64, clock: Instant, nextCursor: UInt64, entries: [HandoverEntry], images: [UInt8],
             part: ImageChunk? = nil
         ) {
@@ -115,7 +115,7 @@ extension GossipMessage {
         }
 
         /// Bytes of the frame without entries, images and part, at most.
-        public static let overhead = GossipFrame.headerBytes + 30
+        package static let overhead = GossipFrame.headerBytes + 30
 
         var isConsistent: Bool { part.map { entries.count == 1 && images.isEmpty && $0.isConsistent } ?? true }
     }

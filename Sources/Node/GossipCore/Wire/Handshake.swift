@@ -3,18 +3,18 @@ import Basics
 /// How a node is timed; nodes that differ report it, since they then expect different things of the same broker.
 ///
 /// Four spans, in the order below, as varint milliseconds.
-public struct NodeTimings: Hashable, Sendable {
+package struct NodeTimings: Hashable, Sendable {
     /// How often brokers are to register.
-    public var heartbeat: Duration
+    package var heartbeat: Duration
     /// How often the node looks for dead brokers.
-    public var scan: Duration
+    package var scan: Duration
     /// Silence granted to brokers that name none themselves.
-    public var expiry: Duration
+    package var expiry: Duration
     /// Time between two exchanges with a peer.
-    public var period: Duration
+    package var period: Duration
 
     /// Puts the parts together; each whole milliseconds, at least 0. Above 30 days it travels as "longer than that".
-    public init(heartbeat: Duration, scan: Duration, expiry: Duration, period: Duration) {
+    package init(heartbeat: Duration, scan: Duration, expiry: Duration, period: Duration) {
         self.heartbeat = heartbeat
         self.scan = scan
         self.expiry = expiry
@@ -23,7 +23,7 @@ public struct NodeTimings: Hashable, Sendable {
 }
 
 /// Why a session is refused.
-public enum HelloRefusal: UInt8, Hashable, Sendable, CaseIterable {
+package enum HelloRefusal: UInt8, Hashable, Sendable, CaseIterable {
     /// The peer belongs to another cluster.
     case label = 1
     /// The peer hashes with another key.
@@ -56,32 +56,32 @@ extension GossipMessage {
     /// | text, 0 to 64 | software, for people |
     ///
     /// A text is the varint number of its bytes and the bytes, UTF-8. All numbers are big-endian but for varints.
-    public struct Hello: Hashable, Sendable {
+    package struct Hello: Hashable, Sendable {
         /// The label of the cluster; 0 to 64 bytes.
-        public var label: String
+        package var label: String
         /// The node's name; 1 to 64 bytes.
-        public var node: String
+        package var node: String
         /// One life of one process: drawn at random at its start.
-        public var incarnation: UInt64
+        package var incarnation: UInt64
         /// The node's clock as it writes this.
-        public var clock: Instant
+        package var clock: Instant
         /// Since the process started; whole milliseconds.
-        public var uptime: Duration
+        package var uptime: Duration
         /// The frame versions that the node reads. A peer may demand both 1 and `GossipFrame.newestVersion` among them.
-        public var protocols: ClosedRange<UInt8>
+        package var protocols: ClosedRange<UInt8>
         /// What the node may do.
-        public var mode: GossipMode
+        package var mode: GossipMode
         /// How far its word counts.
-        public var state: NodeState
+        package var state: NodeState
         /// Fingerprint of the hash key; equal when the sketches can be compared.
-        public var salt: UInt64
+        package var salt: UInt64
         /// How it is timed.
-        public var timings: NodeTimings
+        package var timings: NodeTimings
         /// Name and version of the program, for people; 0 to 64 bytes.
-        public var software: String
+        package var software: String
 
         /// Puts the parts together.
-        public init(
+        package init(
             label: String, node: String, incarnation: UInt64, clock: Instant, uptime: Duration,
             protocols: ClosedRange<UInt8> = GossipFrame.version...GossipFrame.newestVersion, mode: GossipMode,
             state: NodeState, salt: UInt64, timings: NodeTimings, software: String
@@ -101,14 +101,14 @@ extension GossipMessage {
     }
 
     /// The answer to `Hello`: the bytes of a `Hello`, then one byte, 0 or the refusal's.
-    public struct HelloAck: Hashable, Sendable {
+    package struct HelloAck: Hashable, Sendable {
         /// Who answers.
-        public var hello: Hello
+        package var hello: Hello
         /// Nil when the session is accepted; else the connection closes after this frame.
-        public var refusal: HelloRefusal?
+        package var refusal: HelloRefusal?
 
         /// Puts the parts together.
-        public init(hello: Hello, refusal: HelloRefusal? = nil) {
+        package init(hello: Hello, refusal: HelloRefusal? = nil) {
             self.hello = hello
             self.refusal = refusal
         }

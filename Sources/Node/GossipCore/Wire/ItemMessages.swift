@@ -7,20 +7,20 @@ import Basics
 /// | 8 | item |
 /// | 1 | 0 no such item here (and the end), 1 found and its connection closed, 2 found and connected; plus 16 with a probe target |
 /// | rest | `ReplicaRecord` |
-public struct ItemEntry: Hashable, Sendable {
+package struct ItemEntry: Hashable, Sendable {
     /// The item asked for.
-    public var item: UInt64
+    package var item: UInt64
     /// Nil when this node has no such item (any more).
-    public var record: ReplicaRecord?
+    package var record: ReplicaRecord?
 
     /// Puts the parts together.
-    public init(item: UInt64, record: ReplicaRecord?) {
+    package init(item: UInt64, record: ReplicaRecord?) {
         self.item = item
         self.record = record
     }
 
     /// Bytes on the wire, exactly.
-    public var encodedSize: Int { ItemEntry.leastBytes + (record?.encodedSize ?? 0) }
+    package var encodedSize: Int { ItemEntry.leastBytes + (record?.encodedSize ?? 0) }
 
     static let leastBytes = 9
 }
@@ -32,23 +32,23 @@ public struct ItemEntry: Hashable, Sendable {
 /// | varint | offset of the first byte |
 /// | varint | bytes of the whole image, at most 64 MiB |
 /// | varint, bytes | the part; offset and length do not pass the whole |
-public struct ImageChunk: Hashable, Sendable {
+package struct ImageChunk: Hashable, Sendable {
     /// Where in the image the bytes belong.
-    public var offset: Int
+    package var offset: Int
     /// How long the image is in all.
-    public var total: Int
+    package var total: Int
     /// The bytes; none only when the image ends at `offset`.
-    public var bytes: [UInt8]
+    package var bytes: [UInt8]
 
     /// Puts the parts together.
-    public init(offset: Int, total: Int, bytes: [UInt8]) {
+    package init(offset: Int, total: Int, bytes: [UInt8]) {
         self.offset = offset
         self.total = total
         self.bytes = bytes
     }
 
     /// Bytes on the wire beside the part itself, at most.
-    public static let overhead = 11
+    package static let overhead = 11
 
     /// Whether the part lies within the image, and brings it forward unless it is at its end.
     var isConsistent: Bool {
@@ -66,18 +66,18 @@ extension GossipMessage {
     /// | 8 | clock, nanoseconds |
     /// | varint, 8 each | items, at most 256 |
     /// | 0, or 1 and varint | the image is wanted too, from this offset (at most 64 MiB); with exactly one item |
-    public struct ItemRequest: Hashable, Sendable {
+    package struct ItemRequest: Hashable, Sendable {
         /// Fresh and random; the answer must echo it.
-        public var nonce: UInt64
+        package var nonce: UInt64
         /// The sender's clock as it writes this.
-        public var clock: Instant
+        package var clock: Instant
         /// At most `WireLimits.requestedItems`.
-        public var items: [UInt64]
+        package var items: [UInt64]
         /// From where on the one item's image is wanted; nil when none is.
-        public var imageOffset: Int?
+        package var imageOffset: Int?
 
         /// Puts the parts together; with an offset there must be exactly one item.
-        public init(nonce: UInt64, clock: Instant, items: [UInt64], imageOffset: Int? = nil) {
+        package init(nonce: UInt64, clock: Instant, items: [UInt64], imageOffset: Int? = nil) {
             self.nonce = nonce
             self.clock = clock
             self.items = items
@@ -96,18 +96,18 @@ extension GossipMessage {
     ///
     /// The sender fills it up to `WireLimits.frameBytes`: `overhead`, each entry's `encodedSize`, and with an image
     /// `ImageChunk.overhead` and the part.
-    public struct Item: Hashable, Sendable {
+    package struct Item: Hashable, Sendable {
         /// The nonce of the frame it answers.
-        public var echo: UInt64
+        package var echo: UInt64
         /// The sender's clock as it writes this: after it received the request.
-        public var clock: Instant
+        package var clock: Instant
         /// At most `WireLimits.requestedItems`.
-        public var entries: [ItemEntry]
+        package var entries: [ItemEntry]
         /// Part of the one entry's image, when wanted and found.
-        public var image: ImageChunk?
+        package var image: ImageChunk?
 
         /// Puts the parts together; with an image there must be exactly one entry, and found.
-        public init(echo: UInt64, clock: Instant, entries: [ItemEntry], image: ImageChunk? = nil) {
+        package init(echo: UInt64, clock: Instant, entries: [ItemEntry], image: ImageChunk? = nil) {
             self.echo = echo
             self.clock = clock
             self.entries = entries
@@ -115,7 +115,7 @@ extension GossipMessage {
         }
 
         /// Bytes of the frame without entries and image, at most.
-        public static let overhead = GossipFrame.headerBytes + 19
+        package static let overhead = GossipFrame.headerBytes + 19
 
         /// An image has one owner, which was found.
         var isConsistent: Bool {

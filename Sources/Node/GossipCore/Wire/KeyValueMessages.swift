@@ -7,7 +7,7 @@ extension GossipMessage {
     /// |---|---|
     /// | 8 | nonce |
     /// | varint | offset in the image; 0 asks for a new image |
-    public struct KeyValuesRequest: Hashable, Sendable {
+    package struct KeyValuesRequest: Hashable, Sendable {
         var nonce: UInt64
         var offset: Int
     }
@@ -18,7 +18,7 @@ extension GossipMessage {
     /// |---|---|
     /// | 8 | nonce of the request |
     /// | `ImageChunk` | a part of the image |
-    public struct KeyValues: Hashable, Sendable {
+    package struct KeyValues: Hashable, Sendable {
         var echo: UInt64
         var part: ImageChunk
 

@@ -11,13 +11,13 @@ import Basics
 /// | text, 1 to 64 | node |
 extension KVOperation {
     /// Whether it may travel: its texts are within `WireLimits`. Encoding one that may not traps.
-    public var isCarriable: Bool {
+    package var isCarriable: Bool {
         namespace.utf8.count <= WireLimits.nameBytes && key.utf8.count <= WireLimits.nameBytes
             && value?.utf8.count ?? 0 <= WireLimits.valueBytes && (1...WireLimits.nodeBytes).contains(node.utf8.count)
     }
 
     /// Bytes on the wire, exactly.
-    public var encodedSize: Int {
+    package var encodedSize: Int {
         WireSize.text(namespace) + WireSize.text(key) + WireSize.optionalText(value) + 8 + WireSize.text(node)
     }
 
@@ -33,20 +33,20 @@ extension KVOperation {
 /// | 8 | hybrid logical clock |
 /// | text, 1 to 64 | node |
 /// | 8 | registration hash |
-public struct PermissionOperation: Hashable, Sendable {
+package struct PermissionOperation: Hashable, Sendable {
     /// The group whose permission changed.
-    public var brokerName: String
+    package var brokerName: String
     /// ADD_WRITE_PERM when true, WIPE_WRITE_PERM when false.
-    public var grants: Bool
+    package var grants: Bool
     /// Hybrid logical clock of the command, as in `KVOperation`.
-    public var hlc: UInt64
+    package var hlc: UInt64
     /// The node that took the command; 1 to 64 bytes.
-    public var node: String
+    package var node: String
     /// A hash of what the group had registered at that node then.
-    public var registrationHash: UInt64
+    package var registrationHash: UInt64
 
     /// Puts the parts together.
-    public init(brokerName: String, grants: Bool, hlc: UInt64, node: String, registrationHash: UInt64) {
+    package init(brokerName: String, grants: Bool, hlc: UInt64, node: String, registrationHash: UInt64) {
         self.brokerName = brokerName
         self.grants = grants
         self.hlc = hlc
@@ -69,32 +69,32 @@ extension GossipMessage {
     /// Without operations it says that the journal ends at this cursor; later ones are asked for from there.
     ///
     /// The sender fills it up to `WireLimits.frameBytes`: `overhead` and each operation's `encodedSize`.
-    public struct Operations: Hashable, Sendable {
+    package struct Operations: Hashable, Sendable {
         /// What to ask for next.
-        public var nextCursor: UInt64
+        package var nextCursor: UInt64
         /// At most `WireLimits.operations`.
-        public var keyValues: [KVOperation]
+        package var keyValues: [KVOperation]
         /// At most `WireLimits.operations`.
-        public var permissions: [PermissionOperation]
+        package var permissions: [PermissionOperation]
 
         /// Puts the parts together.
-        public init(nextCursor: UInt64 = 0, keyValues: [KVOperation], permissions: [PermissionOperation]) {
+        package init(nextCursor: UInt64 = 0, keyValues: [KVOperation], permissions: [PermissionOperation]) {
             self.nextCursor = nextCursor
             self.keyValues = keyValues
             self.permissions = permissions
         }
 
         /// Bytes of the frame without operations, at most.
-        public static let overhead = GossipFrame.headerBytes + 12
+        package static let overhead = GossipFrame.headerBytes + 12
     }
 
     /// Asks for writes to replicate: eight bytes cursor.
-    public struct OperationsRequest: Hashable, Sendable {
+    package struct OperationsRequest: Hashable, Sendable {
         /// 0 to begin, then what the last part said.
-        public var cursor: UInt64
+        package var cursor: UInt64
 
         /// Wraps the cursor.
-        public init(cursor: UInt64 = 0) { self.cursor = cursor }
+        package init(cursor: UInt64 = 0) { self.cursor = cursor }
     }
 }
 

@@ -20,11 +20,11 @@ import Basics
 /// | text, varint, 1 | only with `targetFlag`: the probe target's IP address, its port from 1 on, and 1 for TLS |
 ///
 /// Whether its connection is open, and `targetFlag`, stand in a byte before the record.
-public struct ReplicaRecord: Hashable, Sendable {
+package struct ReplicaRecord: Hashable, Sendable {
     /// What it registered.
-    public var summary: RegistrationSummary
+    package var summary: RegistrationSummary
     /// When it was heard.
-    public var hearing: ReportedHearing
+    package var hearing: ReportedHearing
     /// Whether the image lacks write bits because of an operator's wipe. Only a handover carries it.
     var isWiped = false
     /// Where the witness probes it. Only item answers and handovers carry it.
@@ -54,7 +54,7 @@ public struct ReplicaRecord: Hashable, Sendable {
     }
 
     /// Puts the parts together.
-    public init(summary: RegistrationSummary, hearing: ReportedHearing) {
+    package init(summary: RegistrationSummary, hearing: ReportedHearing) {
         self.summary = summary
         self.hearing = hearing
     }
@@ -110,7 +110,7 @@ extension RegistrationSummary {
     /// Whether it may travel: its texts and counts are within `WireLimits`. Encoding one that may not traps.
     ///
     /// The default limits of the tables are the same; where an operator raised them, such a replica is not compared.
-    public var isCarriable: Bool {
+    package var isCarriable: Bool {
         let named = max(identity.cluster.utf8.count, identity.name.utf8.count, identity.address.utf8.count)
         let counts = 0...WireLimits.topicCount
         return max(named, haAddress?.utf8.count ?? 0, zone?.utf8.count ?? 0) <= WireLimits.nameBytes

@@ -4,30 +4,30 @@ import Basics
 
 extension GossipMessage {
     /// The sender's operation log has grown, so the receiver should read it. One byte set, which is not used.
-    public struct Hint: Hashable, Sendable {
+    package struct Hint: Hashable, Sendable {
         /// Which set changed.
-        public var set: ComparedSet
+        package var set: ComparedSet
 
         /// Wraps the set.
-        public init(set: ComparedSet = .registrations) { self.set = set }
+        package init(set: ComparedSet = .registrations) { self.set = set }
     }
 
     /// The sender has no room for what was asked. One varint: milliseconds to wait, at most 30,000.
-    public struct Busy: Hashable, Sendable {
+    package struct Busy: Hashable, Sendable {
         /// When to ask again; 0 to `WireLimits.retryMillis`.
-        public var retryMillis: Int
+        package var retryMillis: Int
 
         /// Wraps the pause.
-        public init(retryMillis: Int) { self.retryMillis = retryMillis }
+        package init(retryMillis: Int) { self.retryMillis = retryMillis }
     }
 
     /// The sender closes the connection after this frame. One text of at most 256 bytes.
-    public struct Bye: Hashable, Sendable {
+    package struct Bye: Hashable, Sendable {
         /// Why, for people; what exceeds 256 bytes is cut off when it is written.
-        public var reason: String
+        package var reason: String
 
         /// Wraps the reason.
-        public init(reason: String) { self.reason = reason }
+        package init(reason: String) { self.reason = reason }
     }
 }
 

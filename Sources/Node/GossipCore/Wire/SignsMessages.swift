@@ -11,18 +11,18 @@ import Basics
 ///
 /// A node sends the age of the last heartbeat or answer as both ages, and the age of the last answer at the listen port as the
 /// silence. The receiver ignores the second age and the unanswered question.
-public struct ReportedSigns: Hashable, Sendable {
+package struct ReportedSigns: Hashable, Sendable {
     /// Since anything last came from its machine, at most; acknowledgements of its kernel count.
-    public var machineAge: Duration
+    package var machineAge: Duration
     /// Since its process last said anything, at most.
-    public var processAge: Duration
+    package var processAge: Duration
     /// For how long the node has surely listened to its machine and heard nothing; nil when it cannot say.
-    public var silence: Duration?
+    package var silence: Duration?
     /// For how long its process has surely left a question unanswered, though its machine was heard; nil when none is open.
-    public var unanswered: Duration?
+    package var unanswered: Duration?
 
     /// Puts the parts together.
-    public init(machineAge: Duration, processAge: Duration, silence: Duration? = nil, unanswered: Duration? = nil) {
+    package init(machineAge: Duration, processAge: Duration, silence: Duration? = nil, unanswered: Duration? = nil) {
         self.machineAge = machineAge
         self.processAge = processAge
         self.silence = silence
@@ -37,14 +37,14 @@ public struct ReportedSigns: Hashable, Sendable {
 /// | 8 | keyed hash of the replica's identity |
 /// | 1 | 0 no first-hand entry (and the end); else 1, plus 2 with a silence, plus 4 with an unanswered question |
 /// | rest | `ReportedSigns` |
-public struct SignsReport: Hashable, Sendable {
+package struct SignsReport: Hashable, Sendable {
     /// Keyed hash of the replica's identity.
-    public var replica: UInt64
+    package var replica: UInt64
     /// Nil when the node has no first-hand entry.
-    public var signs: ReportedSigns?
+    package var signs: ReportedSigns?
 
     /// Puts the parts together.
-    public init(replica: UInt64, signs: ReportedSigns?) {
+    package init(replica: UInt64, signs: ReportedSigns?) {
         self.replica = replica
         self.signs = signs
     }
@@ -60,14 +60,14 @@ extension GossipMessage {
     /// |---|---|
     /// | 8 | nonce |
     /// | varint, 8 each | hashes of the replicas asked about, at most 1,024 |
-    public struct SignsRequest: Hashable, Sendable {
+    package struct SignsRequest: Hashable, Sendable {
         /// Fresh and random; the answer must echo it.
-        public var nonce: UInt64
+        package var nonce: UInt64
         /// At most `WireLimits.asks`.
-        public var replicas: [UInt64]
+        package var replicas: [UInt64]
 
         /// Puts the parts together.
-        public init(nonce: UInt64, replicas: [UInt64]) {
+        package init(nonce: UInt64, replicas: [UInt64]) {
             self.nonce = nonce
             self.replicas = replicas
         }
@@ -80,16 +80,16 @@ extension GossipMessage {
     /// | 8 | nonce of the request |
     /// | 8 | clock, nanoseconds |
     /// | varint, `SignsReport` each | at most 1,024, 29 bytes each at the most |
-    public struct Signs: Hashable, Sendable {
+    package struct Signs: Hashable, Sendable {
         /// The nonce of the frame it answers.
-        public var echo: UInt64
+        package var echo: UInt64
         /// The sender's clock as it writes this: after it received the request.
-        public var clock: Instant
+        package var clock: Instant
         /// At most `WireLimits.asks`.
-        public var reports: [SignsReport]
+        package var reports: [SignsReport]
 
         /// Puts the parts together.
-        public init(echo: UInt64, clock: Instant, reports: [SignsReport]) {
+        package init(echo: UInt64, clock: Instant, reports: [SignsReport]) {
             self.echo = echo
             self.clock = clock
             self.reports = reports

@@ -1,7 +1,7 @@
 import Basics
 
 /// Which set is compared item by item.
-public enum ComparedSet: UInt8, Hashable, Sendable, CaseIterable {
+package enum ComparedSet: UInt8, Hashable, Sendable, CaseIterable {
     /// The registrations heard first-hand.
     case registrations = 0
 }
@@ -15,18 +15,18 @@ extension GossipMessage {
     /// | 4 | epoch of the receiver's sketch, as its digest said |
     /// | varint | first symbol, 0 to 4,096 |
     /// | varint | how many, at most 1,024; the last below 4,096 |
-    public struct SketchRequest: Hashable, Sendable {
+    package struct SketchRequest: Hashable, Sendable {
         /// Of which set.
-        public var set: ComparedSet
+        package var set: ComparedSet
         /// Of which state of it; when it has changed since, the answer has another epoch and starts anew.
-        public var epoch: UInt32
+        package var epoch: UInt32
         /// Index of the first symbol wanted.
-        public var first: Int
+        package var first: Int
         /// How many are wanted; at most `SketchLimits.symbolsPerRun`.
-        public var count: Int
+        package var count: Int
 
         /// Puts the parts together.
-        public init(set: ComparedSet = .registrations, epoch: UInt32, first: Int, count: Int) {
+        package init(set: ComparedSet = .registrations, epoch: UInt32, first: Int, count: Int) {
             self.set = set
             self.epoch = epoch
             self.first = first
@@ -35,16 +35,16 @@ extension GossipMessage {
     }
 
     /// Symbols of the sender's sketch: one byte set, four bytes epoch, then the bytes of the `SymbolRun`.
-    public struct SketchAnswer: Hashable, Sendable {
+    package struct SketchAnswer: Hashable, Sendable {
         /// Of which set.
-        public var set: ComparedSet
+        package var set: ComparedSet
         /// Of which state of it.
-        public var epoch: UInt32
+        package var epoch: UInt32
         /// The symbols.
-        public var run: SymbolRun
+        package var run: SymbolRun
 
         /// Puts the parts together.
-        public init(set: ComparedSet = .registrations, epoch: UInt32, run: SymbolRun) {
+        package init(set: ComparedSet = .registrations, epoch: UInt32, run: SymbolRun) {
             self.set = set
             self.epoch = epoch
             self.run = run
@@ -52,16 +52,16 @@ extension GossipMessage {
     }
 
     /// Asks for the items of a set in increasing order: one byte set, four bytes epoch, eight bytes cursor.
-    public struct ListRequest: Hashable, Sendable {
+    package struct ListRequest: Hashable, Sendable {
         /// Of which set.
-        public var set: ComparedSet
+        package var set: ComparedSet
         /// Of which state of it, as the digest said.
-        public var epoch: UInt32
+        package var epoch: UInt32
         /// The smallest item wanted; 0 to begin.
-        public var cursor: UInt64
+        package var cursor: UInt64
 
         /// Puts the parts together.
-        public init(set: ComparedSet = .registrations, epoch: UInt32, cursor: UInt64 = 0) {
+        package init(set: ComparedSet = .registrations, epoch: UInt32, cursor: UInt64 = 0) {
             self.set = set
             self.epoch = epoch
             self.cursor = cursor
@@ -76,18 +76,18 @@ extension GossipMessage {
     /// | 4 | epoch |
     /// | varint, 8 each | items, strictly increasing, at most 4,096 |
     /// | 0, or 1 and 8 | cursor to go on from: above the last item, of which there is one |
-    public struct List: Hashable, Sendable {
+    package struct List: Hashable, Sendable {
         /// Of which set.
-        public var set: ComparedSet
+        package var set: ComparedSet
         /// Of which state of it.
-        public var epoch: UInt32
+        package var epoch: UInt32
         /// Strictly increasing; at most `WireLimits.listItems`.
-        public var items: [UInt64]
+        package var items: [UInt64]
         /// Where to go on; nil at the end of the set.
-        public var next: UInt64?
+        package var next: UInt64?
 
         /// Puts the parts together.
-        public init(set: ComparedSet = .registrations, epoch: UInt32, items: [UInt64], next: UInt64? = nil) {
+        package init(set: ComparedSet = .registrations, epoch: UInt32, items: [UInt64], next: UInt64? = nil) {
             self.set = set
             self.epoch = epoch
             self.items = items

@@ -9,20 +9,20 @@ import Basics
 /// | 8 | sequence number, rising with each tombstone of one incarnation |
 /// | varint | age, milliseconds, rounded up |
 /// | zigzag | the replica's timeout, milliseconds |
-public struct TombstoneReport: Hashable, Sendable {
+package struct TombstoneReport: Hashable, Sendable {
     /// Keyed hash of the replica's identity.
-    public var replica: UInt64
+    package var replica: UInt64
     /// Why the entry ended.
-    public var reason: FirstHandRemoval
+    package var reason: FirstHandRemoval
     /// Rises with each tombstone of one incarnation of the sender.
-    public var sequence: UInt64
+    package var sequence: UInt64
     /// Time since the end, on the sender's clock.
-    public var age: Duration
+    package var age: Duration
     /// Silence the replica was granted: twice that is how long the tombstone is kept.
-    public var timeoutMillis: Int64
+    package var timeoutMillis: Int64
 
     /// Puts the parts together.
-    public init(replica: UInt64, reason: FirstHandRemoval, sequence: UInt64, age: Duration, timeoutMillis: Int64) {
+    package init(replica: UInt64, reason: FirstHandRemoval, sequence: UInt64, age: Duration, timeoutMillis: Int64) {
         self.replica = replica
         self.reason = reason
         self.sequence = sequence
@@ -36,12 +36,12 @@ public struct TombstoneReport: Hashable, Sendable {
 extension GossipMessage {
     /// Replicas whose entries ended at the sender; the only news about life that needs no question, since it can but end
     /// a life that gossip gave. A varint number, at most 1,024, and as many `TombstoneReport`s.
-    public struct Tombstones: Hashable, Sendable {
+    package struct Tombstones: Hashable, Sendable {
         /// At most `WireLimits.tombstones`.
-        public var reports: [TombstoneReport]
+        package var reports: [TombstoneReport]
 
         /// Wraps reports.
-        public init(reports: [TombstoneReport]) { self.reports = reports }
+        package init(reports: [TombstoneReport]) { self.reports = reports }
     }
 }
 

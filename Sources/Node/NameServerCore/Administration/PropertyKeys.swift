@@ -3,7 +3,7 @@ import Remoting
 // How the settings of NamesrvProperties are named, read and printed (protocol.md 2.21, 5.4).
 
 /// What a changed setting takes to count.
-public enum PropertyEffect: Hashable, Sendable {
+package enum PropertyEffect: Hashable, Sendable {
     /// Nothing.
     case atOnce
     /// The node must be started again.
@@ -13,15 +13,15 @@ public enum PropertyEffect: Hashable, Sendable {
 }
 
 /// A setting whose value is another one now.
-public struct PropertyChange: Hashable, Sendable {
+package struct PropertyChange: Hashable, Sendable {
     /// RocketMQ's name of it.
-    public var name: String
+    package var name: String
     /// As text.
-    public var old: String
+    package var old: String
     /// As text.
-    public var new: String
+    package var new: String
     /// What it takes.
-    public var effect: PropertyEffect
+    package var effect: PropertyEffect
 }
 
 /// A setting by its name.
@@ -134,7 +134,7 @@ private struct PropertyKey: Sendable {
 
 extension NamesrvProperties {
     /// Whether it has a setting of that name.
-    public static func hasSetting(_ name: String) -> Bool { PropertyKey.byName[name] != nil }
+    package static func hasSetting(_ name: String) -> Bool { PropertyKey.byName[name] != nil }
 
     /// What a change of that setting takes; nil for an unknown name.
     package static func effect(of name: String) -> PropertyEffect? { PropertyKey.byName[name]?.effect }
@@ -146,7 +146,7 @@ extension NamesrvProperties {
     }
 
     /// Applies an operator's own text: a `-c` file. Every key counts; unknown ones are remembered and reported.
-    public mutating func load(_ text: PropertiesText) {
+    package mutating func load(_ text: PropertiesText) {
         for entry in text.entries {
             if let key = PropertyKey.byName[entry.key] {
                 key.set(entry.value, in: &self)
@@ -158,7 +158,7 @@ extension NamesrvProperties {
 
     /// Applies a text that came over the network (318) and has no faults, or what was stored because of one: known keys that
     /// are no paths.
-    public mutating func update(_ text: PropertiesText) {
+    package mutating func update(_ text: PropertiesText) {
         for entry in text.entries {
             guard let key = PropertyKey.byName[entry.key], !key.isPath else { continue }
             key.set(entry.value, in: &self)
@@ -167,14 +167,14 @@ extension NamesrvProperties {
 
     /// The values of a file that their settings cannot have: `listenPort=abc is no whole number of 32 bits`. RocketMQ leaves
     /// them out or, of booleans, makes them false; `load` does the same.
-    public static func faults(in text: PropertiesText) -> [(key: String, fault: String)] {
+    package static func faults(in text: PropertiesText) -> [(key: String, fault: String)] {
         text.entries.compactMap { entry in
             PropertyKey.byName[entry.key]?.fault(in: entry.value).map { (entry.key, sentence(entry, $0)) }
         }
     }
 
     /// The first value of a request that its setting cannot have.
-    public static func fault(in text: PropertiesText) -> String? {
+    package static func fault(in text: PropertiesText) -> String? {
         for entry in text.entries {
             if let fault = PropertyKey.byName[entry.key]?.requestFault(in: entry.value) {
                 return sentence(entry, fault)
@@ -188,13 +188,13 @@ extension NamesrvProperties {
     }
 
     /// The names of all settings.
-    public static var settingNames: [String] { PropertyKey.all.map(\.name) }
+    package static var settingNames: [String] { PropertyKey.all.map(\.name) }
 
     /// A setting's value as text; nil for a path that is not set, and for what is no setting.
-    public func value(of name: String) -> String? { PropertyKey.byName[name]?.text(in: self) }
+    package func value(of name: String) -> String? { PropertyKey.byName[name]?.text(in: self) }
 
     /// Each setting that has another value there, in RocketMQ's order.
-    public func changes(to other: NamesrvProperties) -> [PropertyChange] {
+    package func changes(to other: NamesrvProperties) -> [PropertyChange] {
         PropertyKey.all.compactMap { key in
             let (old, new) = (key.text(in: self) ?? "", key.text(in: other) ?? "")
             return old == new ? nil : PropertyChange(name: key.name, old: old, new: new, effect: key.effect)
@@ -224,7 +224,7 @@ extension NamesrvProperties {
     package var textWithoutSecrets: String { String(decoding: all { !Self.isSecret($0) }.escaped(), as: UTF8.self) }
 
     /// What 318 stores: a file that says the same when it is read.
-    public func encoded() -> [UInt8] { all().escaped() }
+    package func encoded() -> [UInt8] { all().escaped() }
 
     private func all(where isShown: (String) -> Bool = { _ in true }) -> PropertiesText {
         var text = PropertiesText()
@@ -234,7 +234,7 @@ extension NamesrvProperties {
     }
 
     /// The same as text.
-    public var text: String { String(decoding: encoded(), as: UTF8.self) }
+    package var text: String { String(decoding: encoded(), as: UTF8.self) }
 }
 
 extension String {

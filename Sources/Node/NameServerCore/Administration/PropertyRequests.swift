@@ -4,9 +4,9 @@ import Remoting
 // UPDATE_NAMESRV_CONFIG (318) and GET_NAMESRV_CONFIG (319): protocol.md 2.20, 2.21, 5.4.
 
 /// Settings that a request changed. They are in force, and the answer must wait until they are stored.
-public struct SettingsWrite: Sendable {
+package struct SettingsWrite: Sendable {
     /// The whole file.
-    public let content: [UInt8]
+    package let content: [UInt8]
     let before: NamesrvProperties
     let after: NamesrvProperties
     let arrival: Arrival
@@ -80,7 +80,7 @@ extension NameServer {
     /// The file did not take a change: what it changed is as before, unless it has been changed again.
     ///
     /// - Parameter output: gets the answer that replaces the one given already.
-    public mutating func takeBack(
+    package mutating func takeBack(
         _ write: SettingsWrite, refusal: String, output: inout ByteWriter, directives: inout [Directive]
     ) {
         var former = PropertiesText()
@@ -98,21 +98,21 @@ extension NameServer {
     }
 
     /// Takes over settings that the operator changed in a file, as far as they count while the node runs.
-    public mutating func change(_ new: NamesrvProperties) {
+    package mutating func change(_ new: NamesrvProperties) {
         registry.properties.takeOver(new)
         propertiesChanged()
     }
 
     /// Takes over other bounds of topics, of brokers and of lookups; what is held already stays, above them too. The
     /// other bounds stay as they were at the start.
-    public mutating func change(_ new: NameServerLimits) {
+    package mutating func change(_ new: NameServerLimits) {
         registry.limits.topics = new.topics
         registry.limits.brokers = new.brokers
         (registry.limits.clientLookups, callers.limits) = (new.clientLookups, .init(new))
     }
 
     /// Replaces the views. A `ViewIndex` then refers to the new list.
-    public mutating func change(views new: [AddressView]) { responder.change(views: new) }
+    package mutating func change(views new: [AddressView]) { responder.change(views: new) }
 
     mutating func printProperties(_ arrival: Arrival, _ output: inout ByteWriter) {
         let mark = output.beginAnswer(arrival)

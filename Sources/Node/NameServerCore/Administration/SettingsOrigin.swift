@@ -1,13 +1,13 @@
 /// Where an operator sets what requests may change: so that nobody relies on a change that ends with the node, for it has nowhere
 /// to store it (no `configStorePath`), or on one that does nothing.
-public struct SettingsOrigin: Hashable, Sendable {
+package struct SettingsOrigin: Hashable, Sendable {
     /// The operator's file; nil for a node that was started without one.
-    public var file: String?
+    package var file: String?
     /// Under which key of that file a setting stands; those without a key cannot be set there.
-    public var keys: [String: String]
+    package var keys: [String: String]
 
     /// Puts the two together.
-    public init(file: String?, keys: [String: String] = [:]) { (self.file, self.keys) = (file, keys) }
+    package init(file: String?, keys: [String: String] = [:]) { (self.file, self.keys) = (file, keys) }
 
     /// `set nodes.listen in cluster.yaml`.
     func advice(for settings: [String]) -> String {

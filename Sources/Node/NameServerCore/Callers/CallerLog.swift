@@ -2,14 +2,14 @@ import Basics
 import NodeReport
 
 /// What a connection's requests are answered and counted as.
-public struct Caller: Hashable, Sendable {
+package struct Caller: Hashable, Sendable {
     /// From `NameServer.addCaller`; 0 if its lookups are not counted.
-    public var slot: UInt32 = 0
+    package var slot: UInt32 = 0
     /// The view that it came through.
-    public var view = ViewIndex.mainPort
+    package var view = ViewIndex.mainPort
 
     /// Not counted, on the main port.
-    public init() {}
+    package init() {}
 }
 
 enum AskedKind {}

@@ -17,19 +17,19 @@
 import Basics
 
 /// What an image may hold. A topic outside the limits is no part of its replica's image, on any node.
-public enum ImageLimits {
+package enum ImageLimits {
     /// Topics of one replica: as many as a registration may have.
-    public static let topics = 262_144
+    package static let topics = 262_144
     /// Bytes of a topic's name.
-    public static let nameBytes = 1...1_024
+    package static let nameBytes = 1...1_024
     /// Names of one run: four of the largest replicas that share no topic.
-    public static let names = 1 << 20
+    package static let names = 1 << 20
 }
 
 /// Bytes that are no run of images.
-public struct ImageFormatError: Error, Hashable, Sendable, CustomStringConvertible {
+package struct ImageFormatError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The kinds of fault.
-    public enum Code: Hashable, Sendable {
+    package enum Code: Hashable, Sendable {
         /// The bytes end too early, or go on behind the end.
         case length
         /// A number is written in more bytes than it needs, or does not fit its type.
@@ -41,12 +41,12 @@ public struct ImageFormatError: Error, Hashable, Sendable, CustomStringConvertib
     }
 
     /// What is wrong.
-    public var code: Code
+    package var code: Code
     /// Where, for people; never holds bytes of the peer.
-    public var context: String
+    package var context: String
 
     /// Code and context in one line.
-    public var description: String { "registration images: \(code): \(context)" }
+    package var description: String { "registration images: \(code): \(context)" }
 }
 
 /// Writes one run, replica by replica.
@@ -124,7 +124,7 @@ extension RegistrationImages {
     /// Reads a run.
     ///
     /// - Parameter replicas: how many images it must hold.
-    public static func decode(
+    package static func decode(
         _ bytes: UnsafeRawBufferPointer, replicas: Int
     ) throws(ImageFormatError) -> RegistrationImages {
         var reader = ImageReader(reader: ByteReader(bytes))
@@ -142,7 +142,7 @@ extension RegistrationImages {
     }
 
     /// Reads a run.
-    public static func decode(_ bytes: [UInt8], replicas: Int) throws(ImageFormatError) -> RegistrationImages {
+    package static func decode(_ bytes: [UInt8], replicas: Int) throws(ImageFormatError) -> RegistrationImages {
         let result = bytes.withUnsafeBytes { bytes in
             Result { () throws(ImageFormatError) in try decode(bytes, replicas: replicas) }
         }

@@ -5,20 +5,20 @@ import Remoting
 // that a changed registration costs its difference, and neither the order of the topics nor the way to them matters.
 
 /// What a replica registered of one topic, before anybody changed it here.
-public struct ImageTopic: Hashable, Sendable {
+package struct ImageTopic: Hashable, Sendable {
     /// `readQueueNums`.
-    public var readQueues: Int32
+    package var readQueues: Int32
     /// `writeQueueNums`.
-    public var writeQueues: Int32
+    package var writeQueues: Int32
     /// `perm`, with the write bit that an acting master's route does not show.
-    public var permission: Int32
+    package var permission: Int32
     /// `topicSysFlag`.
-    public var systemFlag: Int32
+    package var systemFlag: Int32
     /// `order`.
-    public var isOrdered: Bool
+    package var isOrdered: Bool
 
     /// Puts the values together.
-    public init(
+    package init(
         readQueues: Int32, writeQueues: Int32, permission: Int32, systemFlag: Int32 = 0, isOrdered: Bool = false
     ) {
         self.readQueues = readQueues
@@ -29,7 +29,7 @@ public struct ImageTopic: Hashable, Sendable {
     }
 
     /// The keyed hash of the topic: of its name, a zero byte, the four numbers big-endian and the order as 0 or 1.
-    public func hash(name: UnsafeRawBufferPointer, under hash: KeyedHash) -> UInt64 {
+    package func hash(name: UnsafeRawBufferPointer, under hash: KeyedHash) -> UInt64 {
         let length = name.count + Self.hashedBytes
         return withUnsafeTemporaryAllocation(byteCount: length, alignment: 8) { scratch in
             scratch.copyMemory(from: name)
@@ -63,18 +63,18 @@ struct ImageMapping: Hashable, Sendable {
 }
 
 /// What a registration says of the replica itself, as far as other nodes compare it.
-public struct RegistrationFields: Hashable, Sendable {
+package struct RegistrationFields: Hashable, Sendable {
     /// See `RegistrationSummary.haAddress`.
-    public var haAddress: String?
+    package var haAddress: String?
     /// See `RegistrationSummary.zone`.
-    public var zone: String?
+    package var zone: String?
     /// See `RegistrationSummary.actingMaster`.
-    public var actingMaster: Bool?
+    package var actingMaster: Bool?
     /// See `RegistrationSummary.timeoutMillis`.
-    public var timeoutMillis: Int64
+    package var timeoutMillis: Int64
 
     /// Puts the fields together.
-    public init(haAddress: String?, zone: String?, actingMaster: Bool?, timeoutMillis: Int64) {
+    package init(haAddress: String?, zone: String?, actingMaster: Bool?, timeoutMillis: Int64) {
         self.haAddress = haAddress
         self.zone = zone
         self.actingMaster = actingMaster
@@ -82,7 +82,7 @@ public struct RegistrationFields: Hashable, Sendable {
     }
 
     /// The fields of a summary.
-    public init(_ summary: RegistrationSummary) {
+    package init(_ summary: RegistrationSummary) {
         self.init(
             haAddress: summary.haAddress, zone: summary.zone, actingMaster: summary.actingMaster,
             timeoutMillis: summary.timeoutMillis)
@@ -90,7 +90,7 @@ public struct RegistrationFields: Hashable, Sendable {
 
     /// The keyed hash of the fields: both texts behind their length in four bytes (all ones: none), the acting master as
     /// 0 (not given), 1 (false) or 2, the timeout in eight bytes.
-    public func hash(under hash: KeyedHash) -> UInt64 {
+    package func hash(under hash: KeyedHash) -> UInt64 {
         var bytes = ByteWriter()
         for text in [haAddress, zone] {
             bytes.append(bigEndian: text.map { UInt32($0.utf8.count) } ?? .max)
@@ -104,7 +104,7 @@ public struct RegistrationFields: Hashable, Sendable {
 
 extension RegistrationImages {
     /// The registration hash of one replica: its topics' hashes and that of its fields, all XORed.
-    public func registrationHash(of replica: Int, _ fields: RegistrationFields, under hash: KeyedHash) -> UInt64 {
+    package func registrationHash(of replica: Int, _ fields: RegistrationFields, under hash: KeyedHash) -> UInt64 {
         var sum = fields.hash(under: hash)
         forEachTopic(of: replica) { name, topic in sum ^= topic.hash(name: name, under: hash) }
         forEachMapping(of: replica) { name, mapping in sum ^= mapping.hash(name: name, under: hash) }

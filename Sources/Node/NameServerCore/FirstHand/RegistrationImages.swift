@@ -1,7 +1,7 @@
 import Basics
 
 /// The registration images of some replicas, decoded: which topics each of them registered.
-public struct RegistrationImages: Hashable, Sendable {
+package struct RegistrationImages: Hashable, Sendable {
     /// One topic of one replica.
     struct Entry: Hashable, Sendable {
         /// Which of the names.
@@ -32,7 +32,7 @@ public struct RegistrationImages: Hashable, Sendable {
 
     /// The images of replicas whose topics are given by name. A name that `ImageLimits` does not allow, or that comes
     /// twice for one replica, is a bug.
-    public init(_ replicas: [[(name: String, topic: ImageTopic)]]) {
+    package init(_ replicas: [[(name: String, topic: ImageTopic)]]) {
         var numbers: [String: UInt32] = [:]
         for topics in replicas {
             precondition(Set(topics.map(\.name)).count == topics.count, "a topic comes twice")
@@ -50,13 +50,13 @@ public struct RegistrationImages: Hashable, Sendable {
     }
 
     /// How many replicas there are.
-    public var count: Int { ends.count }
+    package var count: Int { ends.count }
 
     /// How many topics a replica registered.
-    public func topicCount(of replica: Int) -> Int { range(of: replica).count }
+    package func topicCount(of replica: Int) -> Int { range(of: replica).count }
 
     /// Calls back with each topic of a replica, in the order in which they came; names are valid UTF-8.
-    public func forEachTopic(of replica: Int, _ body: (UnsafeRawBufferPointer, ImageTopic) -> Void) {
+    package func forEachTopic(of replica: Int, _ body: (UnsafeRawBufferPointer, ImageTopic) -> Void) {
         names.withUnsafeBytes { bytes in
             for entry in entries[range(of: replica)] { body(name(Int(entry.name), in: bytes), entry.topic) }
         }
@@ -79,7 +79,7 @@ public struct RegistrationImages: Hashable, Sendable {
     }
 
     /// The image of one replica alone, as bytes that decode to a run of one.
-    public func encoded(replica: Int) -> [UInt8] {
+    package func encoded(replica: Int) -> [UInt8] {
         var encoder = ImageEncoder()
         add(replica, to: &encoder)
         var output = ByteWriter()
@@ -88,7 +88,7 @@ public struct RegistrationImages: Hashable, Sendable {
     }
 
     /// Appends all of them as one run.
-    public func encode(into output: inout ByteWriter) {
+    package func encode(into output: inout ByteWriter) {
         var encoder = ImageEncoder()
         for replica in ends.indices { add(replica, to: &encoder) }
         encoder.finish(into: &output)

@@ -6,49 +6,49 @@ import Remoting
 
 extension NameServer {
     /// Every first-hand entry, by number.
-    public var firstHandTokens: [ReplicaToken] { registry.firstHandTokens }
+    package var firstHandTokens: [ReplicaToken] { registry.firstHandTokens }
 
     /// The first-hand entry of a replica, whether or not another has taken its place in the group; nil for none.
-    public func token(of replica: ReplicaIdentity) -> ReplicaToken? { registry.token(of: replica) }
+    package func token(of replica: ReplicaIdentity) -> ReplicaToken? { registry.token(of: replica) }
 
     /// The replica's last heartbeat, probe answers and state; nil if it has no first-hand entry.
-    public func hearing(of replica: ReplicaToken) -> Hearing? { registry.hearing(of: replica) }
+    package func hearing(of replica: ReplicaToken) -> Hearing? { registry.hearing(of: replica) }
 
     /// The probe target of a learned replica, and its last answers to this node; nil if it is not learned.
-    public func hearing(ofLearned replica: ReplicaIdentity) -> Hearing? { registry.hearing(ofLearned: replica) }
+    package func hearing(ofLearned replica: ReplicaIdentity) -> Hearing? { registry.hearing(ofLearned: replica) }
 
     /// What the replica registered, without its topics; nil when it has no first-hand entry, and without tracking.
     ///
     /// Iterates over the topics only if something else has changed the group since the replica registered.
-    public func summary(of replica: ReplicaToken) -> RegistrationSummary? { registry.summary(of: replica) }
+    package func summary(of replica: ReplicaToken) -> RegistrationSummary? { registry.summary(of: replica) }
 
     /// Appends the registration images of the replicas, in this order, as one run (ImageCoding.swift). One without a
     /// first-hand entry has an empty image.
-    public func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
+    package func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         registry.encodeImages(of: replicas, into: &output)
     }
 
     /// Starts to keep registration images and to append `.firstHand` directives. Call it once, before the first request.
     ///
     /// - Parameter hash: the cluster's keyed hash, for the registration hashes.
-    public mutating func trackFirstHand(hash: KeyedHash) {
+    package mutating func trackFirstHand(hash: KeyedHash) {
         registry.trackFirstHand(hash: hash)
         keyValues.keepDigest(hash)
     }
 
     /// Computes all registration hashes and the digest of the key-values again, with another key. Walks over all topics.
-    public mutating func rehash(with hash: KeyedHash) {
+    package mutating func rehash(with hash: KeyedHash) {
         registry.rehash(with: hash)
         keyValues.keepDigest(hash)
     }
 
     /// After this instant `expireImageTopics` has work; nil for never.
-    public var nextImageDeadline: Instant? {
+    package var nextImageDeadline: Instant? {
         registry.imageHash == nil ? nil : registry.tables.live.topicWindows.first?.due
     }
 
     /// Removes from the images the topics that their broker has not confirmed in time.
-    public mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
+    package mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
         registry.expireTopics(now: now, &directives)
     }
 
@@ -57,15 +57,15 @@ extension NameServer {
     ///
     /// It ignores the write bit that a group loses with its master, and topics that the broker no longer registers. Iterates over
     /// the topics of the changed groups, usually none.
-    public func administrationDigest(hash: KeyedHash) -> UInt64 { registry.administrationDigest(hash: hash) }
+    package func administrationDigest(hash: KeyedHash) -> UInt64 { registry.administrationDigest(hash: hash) }
 
     /// The first-hand entries that have been silent for `Silence.unusual` or longer, in no particular order. The cost grows only
     /// with their number. Empty without tracking.
-    public func lateReplicas(at now: Instant) -> [ReplicaToken] { registry.lateReplicas(at: now) }
+    package func lateReplicas(at now: Instant) -> [ReplicaToken] { registry.lateReplicas(at: now) }
 
     /// A digest of all key-values, the same on two nodes exactly when they have the same ones (but for 1 in 2^64). A
     /// namespace without keys does not count. Walks over all of them, unless the hash is that of `trackFirstHand`.
-    public func keyValueDigest(hash: KeyedHash) -> UInt64 {
+    package func keyValueDigest(hash: KeyedHash) -> UInt64 {
         if let kept = keyValues.digest, kept.hash == hash { return kept.value }
         return keyValues.computedDigest(hash)
     }
@@ -73,7 +73,7 @@ extension NameServer {
     /// The first replica that is served whose number is at least `number`; nil when there is none. Needs tracking.
     ///
     /// Excluded replicas are included, unless they are known to be dead.
-    public func served(from number: UInt64) -> ServedRegistration? {
+    package func served(from number: UInt64) -> ServedRegistration? {
         guard var served = registry.served(from: number) else { return nil }
         served.isUnderWay = registrations.entering.map { UInt64($0.number) } == served.number
         // Only the image of the replica that supplies the topics shows a wipe.
@@ -86,7 +86,7 @@ extension NameServer {
 
     /// Appends the images of the replicas with these numbers, in this order, as one run (ImageCoding.swift). A replica that is no
     /// longer served has an empty image.
-    public func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
+    package func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
         registry.encodeServedImages(of: numbers, into: &output)
     }
 
@@ -100,7 +100,7 @@ extension NameServer {
     ///   - images: one run (ImageCoding.swift) for all replicas, in order. If it is damaged, none is learned.
     ///   - directives: gains the events, and `learnedDropped` for each learned replica that lost its place.
     /// - Returns: the outcome for each replica.
-    public mutating func learn(
+    package mutating func learn(
         _ replicas: [LearnedReplica], images bytes: [UInt8], now: Instant, wallTime: WallTime,
         directives: inout [Directive]
     ) -> [LearnOutcome] {
@@ -108,29 +108,29 @@ extension NameServer {
     }
 
     /// Sets until when a learned replica is served, which may be earlier than before. Does nothing if it is not learned.
-    public mutating func extendLearned(_ replica: ReplicaIdentity, usableUntil: Instant, isProvisional: Bool) {
+    package mutating func extendLearned(_ replica: ReplicaIdentity, usableUntil: Instant, isProvisional: Bool) {
         registry.extendLearned(replica, usableUntil: usableUntil, isProvisional: isProvisional)
     }
 
     /// Serves the learned replica no longer. Nothing happens to one that is not learned.
     ///
     /// - Parameter cause: for the log, as in "learned from ns-2, is no longer served: <cause>".
-    public mutating func forgetLearned(
+    package mutating func forgetLearned(
         _ replica: ReplicaIdentity, cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) { registry.forgetLearned(replica, cause: cause, now: now, wallTime: wallTime, directives: &directives) }
 
     /// Removes all learned replicas, and logs one event for them.
     ///
     /// - Parameter cause: for people, as in "3 learned brokers no longer served: <cause>".
-    public mutating func forgetAllLearned(
+    package mutating func forgetAllLearned(
         cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) { registry.forgetAllLearned(cause: cause, now: now, wallTime: wallTime, directives: &directives) }
 
     /// All learned replicas, in an order that depends only on the history of this node.
-    public var learned: [LearnedReplica] { registry.learned }
+    package var learned: [LearnedReplica] { registry.learned }
 
     /// What was learned of the replica; nil when it is not learned.
-    public func learned(_ replica: ReplicaIdentity) -> LearnedReplica? { registry.learned(replica) }
+    package func learned(_ replica: ReplicaIdentity) -> LearnedReplica? { registry.learned(replica) }
 
     /// Whether this node and its connected peers are more than half of the cluster. Default true.
     package var hasMajority: Bool {
@@ -149,11 +149,11 @@ extension NameServer {
     package var isInMinority: Bool { registry.firstHand != nil && !hearsMajority }
 
     /// The number of learned replicas.
-    public var learnedCount: Int { registry.learnedCount }
+    package var learnedCount: Int { registry.learnedCount }
 
     /// Applies the writes of other nodes. A write that changes no value logs no event. A value that would exceed
     /// `limits.keyValueBytes` is skipped, with an event.
-    public mutating func applyKeyValues(
+    package mutating func applyKeyValues(
         _ writes: [KVOperation], now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
         keyValues.applyKeyValues(writes, now: now, wallTime: wallTime, &registry, directives: &directives)

@@ -8,7 +8,7 @@ import Serving
 
 extension NameServer {
     /// The broker groups that have no master, sorted.
-    public var masterlessGroups: [(name: String, why: MasterAbsence)] {
+    package var masterlessGroups: [(name: String, why: MasterAbsence)] {
         registry.masterless().map { ($0.group.name, $0.why) }
     }
 
@@ -30,24 +30,24 @@ extension NameServer {
     }
 
     /// The brokers that disappeared without unregistering in the last hour, in the order in which they did.
-    public func lostBrokers(at wallTime: WallTime) -> [ReplicaIdentity] {
+    package func lostBrokers(at wallTime: WallTime) -> [ReplicaIdentity] {
         registry.events.lost.missed(at: wallTime).map(\.replica)
     }
 
     /// The names and ids that several brokers use, sorted.
-    public var contestedBrokers: [(name: String, id: Int64)] {
+    package var contestedBrokers: [(name: String, id: Int64)] {
         registry.contested.proven.map { ($0.name, $0.id) }
     }
 
     /// The broker groups that are marked as drained, sorted.
-    public var drainedBrokers: [String] { keyValues.drains.keys.sorted() }
+    package var drainedBrokers: [String] { keyValues.drains.keys.sorted() }
 
     /// Whether the broker group is drained with `--force`.
     package func isDrainForced(_ name: String) -> Bool { keyValues.drains[name]?.isForced == true }
 
     /// The ordered topics whose `orderTopicConf` lists broker groups that their routes lack, sorted. RocketMQ's proxy fails for
     /// the whole topic then, and other producers fail for the queues of those groups.
-    public var brokenOrders: [(topic: String, missing: [String])] {
+    package var brokenOrders: [(topic: String, missing: [String])] {
         // After a restart the brokers register one by one.
         guard properties.orderMessageEnable, serving.phase != .awaiting,
             let orders = keyValues[KeyValueStore.orderTopicNamespace]
@@ -66,30 +66,30 @@ extension NameServer {
 
     /// The topics that clients keep requesting although they have no route. The oldest come first, so that the front of
     /// the list does not change with every request.
-    public func missingTopicNames(now: Instant) -> [String] {
+    package func missingTopicNames(now: Instant) -> [String] {
         CallerReport.missingTopics(now: now, self).sorted { ($0.misses.first, $0.name) < ($1.misses.first, $1.name) }
             .map(\.name)
     }
 
     /// Whether the topic has a route.
-    public func hasRoute(_ topic: String) -> Bool { topic.withBytes { registry.routedTopic(named: $0) != nil } }
+    package func hasRoute(_ topic: String) -> Bool { topic.withBytes { registry.routedTopic(named: $0) != nil } }
 
     /// Whether clients are sent to a broker with this name and id.
-    public func serves(_ name: String, id: Int64) -> Bool {
+    package func serves(_ name: String, id: Int64) -> Bool {
         registry.includedReplicas(of: name).contains { $0.id == id }
     }
 
     /// Counts the groups that have lost their master (`MasterAbsence.lost`) unplanned, and the brokers that disappeared without
     /// unregistering in the last hour and have not returned. Iterates over all groups.
-    public func troubles(at wallTime: WallTime) -> (masterless: Int, lost: Int) {
+    package func troubles(at wallTime: WallTime) -> (masterless: Int, lost: Int) {
         (groupsWithLostMaster(at: wallTime).count, registry.events.lost.missed(at: wallTime).count)
     }
 
     /// How many brokers are marked as drained.
-    public var drainedCount: Int { keyValues.drains.count }
+    package var drainedCount: Int { keyValues.drains.count }
 
     /// The brokers that are drained because their master is silent, by name.
-    public var autoDrainedBrokers: [String] {
+    package var autoDrainedBrokers: [String] {
         detector.drainedCount == 0
             ? []
             : registry.sortedShownGroups().filter { registry.served($0).master?.isSilent == true }.map {
@@ -98,7 +98,7 @@ extension NameServer {
     }
 
     /// For each view, the replicas without an outer address and the outer addresses that lead to the wrong broker.
-    public var viewFaults: [(view: AddressView, unmapped: [String], clashes: [String])] {
+    package var viewFaults: [(view: AddressView, unmapped: [String], clashes: [String])] {
         if views.isEmpty { return [] }
         let replicas = registry.sortedShownGroups().flatMap { group in
             registry.served(group).included.map {
@@ -118,7 +118,7 @@ extension NameServer {
     }
 
     /// The first-hand brokers whose last heartbeat is older than 5/8 of their timeout, as `hearsay status` defines silence.
-    public func silentBrokers(now: Instant) -> [(broker: ReplicaIdentity, silence: Duration)] {
+    package func silentBrokers(now: Instant) -> [(broker: ReplicaIdentity, silence: Duration)] {
         registry.silentBrokers(now: now)
     }
 
@@ -130,16 +130,16 @@ extension NameServer {
     }
 
     /// The brokers that are excluded from routes.
-    public var excludedBrokers: [ReplicaIdentity] { registry.excludedBrokers }
+    package var excludedBrokers: [ReplicaIdentity] { registry.excludedBrokers }
 
     /// Whether a broker with this name and id is registered first-hand.
-    public func isRegistered(_ name: String, id: Int64) -> Bool { registry.isRegistered(name, id: id) }
+    package func isRegistered(_ name: String, id: Int64) -> Bool { registry.isRegistered(name, id: id) }
 
     /// The time of the last first-hand heartbeat of the broker with this name and id.
     package func lastHeartbeat(of name: String, id: Int64) -> Instant? { registry.lastHeartbeat(of: name, id: id) }
 
     /// The brokers whose write permission is wiped (205), sorted. Topics that they have registered since may be writable.
-    public var wipedBrokers: [String] { registry.wipedBrokers }
+    package var wipedBrokers: [String] { registry.wipedBrokers }
 
     /// The views that map a group by id although its ids have changed, so that clients may be sent to the wrong replica.
     package var viewsWithChangedIDs: [(view: String, groups: [String])] {

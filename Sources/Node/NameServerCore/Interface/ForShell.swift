@@ -6,12 +6,12 @@ import Remoting
 
 extension NameServer {
     /// Hands an event to the failure detector, and applies what it decides.
-    public mutating func detect(
+    package mutating func detect(
         _ event: DetectorEvent, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) { registry.detect(event, now: now, wallTime: wallTime, directives: &directives) }
 
     /// A connection has closed. Brokers whose last registration came over it are in doubt (protocol.md 4.6).
-    public mutating func connectionClosed(
+    package mutating func connectionClosed(
         _ connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
         registrations.connectionClosed(connection, &registry)
@@ -19,30 +19,30 @@ extension NameServer {
     }
 
     /// Whether a broker's last registration, or an earlier one, came over the connection.
-    public func hasBroker(on connection: UInt64) -> Bool { registry.hasBroker(on: connection) }
+    package func hasBroker(on connection: UInt64) -> Bool { registry.hasBroker(on: connection) }
 
     /// The detector's id for a first-hand or learned replica.
-    public func brokerID(of replica: ReplicaIdentity) -> BrokerID? { registry.brokerID(of: replica) }
+    package func brokerID(of replica: ReplicaIdentity) -> BrokerID? { registry.brokerID(of: replica) }
 
     /// The replica that has this id of the detector.
     package func identity(of id: BrokerID) -> ReplicaIdentity { registry.identity(of: id) }
 
     /// Why a broker is suspect or unreachable, in words.
-    public func silence(of id: BrokerID, _ now: Instant) -> String { registry.silence(of: id, now) }
+    package func silence(of id: BrokerID, _ now: Instant) -> String { registry.silence(of: id, now) }
 
     /// Removes expired replicas (protocol.md 4.2) and outdated records, and updates the contested places.
-    public mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
+    package mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         registry.scan(now: now, wallTime: wallTime, directives: &directives)
         sweepCallers(now: now)
     }
 
     /// Does what `nextDeadline` was set for: runs the failure detector's timer, and drops outdated learned replicas and topics.
-    public mutating func removeDue(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
+    package mutating func removeDue(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         registry.removeDue(now: now, wallTime: wallTime, directives: &directives)
     }
 
     /// `removeDue` must be called right after this instant; nil for never. Under Apache's rule everything waits for `scan`.
-    public var nextDeadline: Instant? { registry.nextDeadline }
+    package var nextDeadline: Instant? { registry.nextDeadline }
 
     // MARK: Large registrations
 
@@ -54,7 +54,7 @@ extension NameServer {
     /// - Parameters:
     ///   - now: the time of this call. The replica's age still counts from the arrival.
     ///   - wallTime: likewise.
-    public mutating func finish(
+    package mutating func finish(
         _ registration: PendingRegistration, _ decoded: Result<RegistrationBody, RemotingError>, now: Instant,
         wallTime: WallTime, output: inout ByteWriter, directives: inout [Directive]
     ) {
@@ -65,7 +65,7 @@ extension NameServer {
     /// Like `finish`, but applies at most `budget` topics; `proceed` continues. No other registration may have steps left.
     ///
     /// - Returns: whether the registration is complete. It has then been answered, unless it was oneway.
-    public mutating func begin(
+    package mutating func begin(
         _ registration: PendingRegistration, _ decoded: Result<RegistrationBody, RemotingError>, atMost budget: Int,
         output: inout ByteWriter, directives: inout [Directive]
     ) -> Bool {
@@ -77,7 +77,7 @@ extension NameServer {
     ///
     /// - Parameter budget: the largest number of topics to apply.
     /// - Returns: whether the registration is complete. It has then been answered, unless it was oneway.
-    public mutating func proceed(
+    package mutating func proceed(
         atMost budget: Int, output: inout ByteWriter, directives: inout [Directive]
     ) -> Bool {
         let (outcome, arrival) = registrations.proceed(atMost: budget, &registry, &directives)
@@ -96,21 +96,21 @@ extension NameServer {
     }
 
     /// Whether a body of this weight fits in `limits.pendingBytes`. It always fits if no other body is being decoded.
-    public func hasRoom(for bytes: Int) -> Bool { registrations.hasRoom(for: bytes, limits) }
+    package func hasRoom(for bytes: Int) -> Bool { registrations.hasRoom(for: bytes, limits) }
 
     /// Keeps the buffer of a decoded body for reuse. The system needs a millisecond to clear a new one, and that would delay
     /// every request.
-    public mutating func reuseBody(of registration: PendingRegistration) { registrations.reuseBody(of: registration) }
+    package mutating func reuseBody(of registration: PendingRegistration) { registrations.reuseBody(of: registration) }
 
     /// Whether a registration is only partly applied.
-    public var hasStepsLeft: Bool { registrations.hasStepsLeft }
+    package var hasStepsLeft: Bool { registrations.hasStepsLeft }
 
     // MARK: Key-values
 
     /// Applies a write that is on disk, or refuses one that is not, and writes its answer to `output`.
     ///
     /// - Parameter refusal: why it is not on disk; nil when it is.
-    public mutating func finish(
+    package mutating func finish(
         _ write: KeyValueWrite, refusal: String? = nil, output: inout ByteWriter, directives: inout [Directive]
     ) {
         let (start, errors) = (output.count, requestCounters.errors)
@@ -123,15 +123,15 @@ extension NameServer {
     }
 
     /// All key-values: namespace, key, value.
-    public var keyValueTable: [String: [String: String]] { keyValues.file.configTable }
+    package var keyValueTable: [String: [String: String]] { keyValues.file.configTable }
 
     /// `KeyValueChange.replaced` for a write that is about to be stored. All earlier writes must have been applied.
-    public func replaced(by write: KeyValueWrite) -> UInt64 { keyValues.replaced(by: write) }
+    package func replaced(by write: KeyValueWrite) -> UInt64 { keyValues.replaced(by: write) }
 
     // MARK: Callers
 
     /// Begins to count the lookups of a connection. Returns `Caller.slot`, or 0 if there is no room.
-    public mutating func addCaller(at address: Address, language: UInt8, version: Int32, view: ViewIndex, now: Instant)
+    package mutating func addCaller(at address: Address, language: UInt8, version: Int32, view: ViewIndex, now: Instant)
         -> UInt32
     {
         let name = view == .mainPort ? nil : views[Int(view)].name
@@ -145,7 +145,7 @@ extension NameServer {
     package mutating func noteListing(by caller: Caller, now: Instant) { callers.listed(by: caller.slot, now: now) }
 
     /// The caller's connection has closed.
-    public mutating func callerClosed(_ caller: Caller) { callers.closed(caller.slot) }
+    package mutating func callerClosed(_ caller: Caller) { callers.closed(caller.slot) }
 
     mutating func sweepCallers(now: Instant) {
         for id in callers.sweep(now: now) where registry.routedTopic(named: callers.names.bytes(of: id)) == nil {

@@ -7,7 +7,7 @@ import Remoting
 
 extension NameServer {
     /// Adds the members `node`, `software`, `commit`, `uptimeMillis`, `wallMillis`, `totals` and `counters`.
-    public func encodeSummary(now: Instant, wallTime: WallTime, to json: inout JSONWriter) {
+    package func encodeSummary(now: Instant, wallTime: WallTime, to json: inout JSONWriter) {
         json.member("node", name)
         json.member("software", software)
         json.member("commit", commit)
@@ -33,17 +33,17 @@ extension NameServer {
     /// - Parameters:
     ///   - sequence: only events with a larger number.
     ///   - name: only events about this broker group; nil for all.
-    public func encodeEvents(since sequence: UInt64, named name: String? = nil, to json: inout JSONWriter) {
+    package func encodeEvents(since sequence: UInt64, named name: String? = nil, to json: inout JSONWriter) {
         let chosen = registry.events.since(sequence).filter { name == nil || $0.broker?.name == name }
         json.member("events", chosen) { encodeEvent($1, to: &$0) }
         json.member("lastEventSequence", registry.events.lastSequence)
     }
 
     /// The kept events with a larger number, oldest first.
-    public func events(since sequence: UInt64) -> [TableEvent] { registry.events.since(sequence) }
+    package func events(since sequence: UInt64) -> [TableEvent] { registry.events.since(sequence) }
 
     /// How a client that asks for a topic's route would be answered.
-    public enum RouteView: Hashable, Sendable {
+    package enum RouteView: Hashable, Sendable {
         case route
         case missing
         /// "name server not ready": the client keeps what it has.
@@ -51,7 +51,7 @@ extension NameServer {
     }
 
     /// Appends the topic's route as a client gets it in the standard dialect, if there is one.
-    public func encodeRoute(of topic: String, now: Instant, into output: inout ByteWriter) -> RouteView {
+    package func encodeRoute(of topic: String, now: Instant, into output: inout ByteWriter) -> RouteView {
         if topic.withBytes({ refusesLookup(of: $0, for: Audience(), now: now) }) { return .notReady }
         guard let shown = topic.withBytes({ registry.routedTopic(named: $0) }) else { return .missing }
         route(of: shown, for: Audience()).encode(.standard, registry, keyValues, &output)
@@ -64,7 +64,7 @@ extension NameServer {
     ///   - prefix: only names with this prefix.
     ///   - after: only names after this one, which is `next` of the previous page.
     ///   - limit: how many at most; at least 1.
-    public mutating func encodeTopics(prefix: String, after: String?, limit: Int, to json: inout JSONWriter) {
+    package mutating func encodeTopics(prefix: String, after: String?, limit: Int, to json: inout JSONWriter) {
         let topics = registry.sortedShownTopics()
         let lower = topics.partitioningIndex { registry.name(of: $0).isAtOrBehind(prefix) }
         let start = after.map { after in
@@ -80,7 +80,7 @@ extension NameServer {
     }
 
     /// Adds one event as an object.
-    public func encodeEvent(_ event: TableEvent, to json: inout JSONWriter) {
+    package func encodeEvent(_ event: TableEvent, to json: inout JSONWriter) {
         var report = NodeEvent(
             sequence: event.sequence, wallMillis: event.wallTime.milliseconds,
             kind: EventKind(rawValue: event.kind.rawValue), broker: event.broker?.name, id: event.broker?.id,
@@ -92,31 +92,31 @@ extension NameServer {
     /// Adds the members `brokers` and, if there are any, `learned` and `contested`, by cluster, broker name and id.
     ///
     /// - Parameter name: only replicas of this group; nil for all.
-    public func encodeBrokers(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
+    package func encodeBrokers(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
         registry.encodeBrokers(named: name, now: now, to: &json)
     }
 
     /// Adds the elements of `brokers`, starting at the table index `place`.
     ///
     /// - Returns: the index at which to continue; nil at the end.
-    public func encodeBrokers(from place: Int, limit: Int, now: Instant, to json: inout JSONWriter) -> Int? {
+    package func encodeBrokers(from place: Int, limit: Int, now: Instant, to json: inout JSONWriter) -> Int? {
         registry.encodeBrokers(from: place, limit: limit, now: now, to: &json)
     }
 
     /// Adds the members `learned` and `contested`, each if there is any such replica.
-    public func encodeLearned(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
+    package func encodeLearned(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
         registry.encodeLearned(named: name, now: now, to: &json)
     }
 
     /// Calls `body` with the age of each first-hand replica, starting at the table index `place`, in no particular order.
     ///
     /// - Returns: the index at which to continue; nil at the end.
-    public func forEachBroker(
+    package func forEachBroker(
         from place: Int, limit: Int, now: Instant, _ body: (ReplicaIdentity, Duration) -> Void
     ) -> Int? { registry.forEachBroker(from: place, limit: limit, now: now, body) }
 
     /// The current sizes and counts, for the metrics.
-    public func figures(now: Instant) -> TableFigures {
+    package func figures(now: Instant) -> TableFigures {
         let liveness = detector.figures
         return TableFigures(
             brokers: registry.tables.live.count, groups: registry.tables.groups.count,
@@ -129,10 +129,10 @@ extension NameServer {
     }
 
     /// The number of requests for each code that has been received.
-    public var requestCounts: [RequestCount] { requests.all }
+    package var requestCounts: [RequestCount] { requests.all }
 
     /// How often each kind of event happened, in the order of the kinds.
-    public var eventCounts: [(kind: TableEvent.Kind, count: Int)] {
+    package var eventCounts: [(kind: TableEvent.Kind, count: Int)] {
         TableEvent.Kind.allCases.map { ($0, registry.events.counts[$0, default: 0]) }
     }
 }

@@ -5,7 +5,7 @@ import Remoting
 
 extension NameServer {
     /// How many names are kept, for whatever reason: one that outlives its brokers is a leak.
-    public var inspectedNames: (groups: Int, addresses: Int, clusters: Int) {
+    package var inspectedNames: (groups: Int, addresses: Int, clusters: Int) {
         (
             registry.tables.names.groups.count, registry.tables.names.addresses.count,
             registry.tables.names.clusters.count
@@ -13,7 +13,7 @@ extension NameServer {
     }
 
     /// Whether routes and cluster views name the replica at this address, first-hand or learned.
-    public func serves(_ replica: ReplicaIdentity) -> Bool {
+    package func serves(_ replica: ReplicaIdentity) -> Bool {
         registry.includedReplicas(of: replica.name).contains { $0.id == replica.id && $0.address == replica.address }
     }
 
@@ -24,12 +24,12 @@ extension NameServer {
     package func inspectHoldsID(_ replica: ReplicaToken) -> Bool { registry.tables.isInPlace(replica) }
 
     /// Whether the broker's first-hand queues of the topic may be written to.
-    public func inspectIsWritable(_ topic: String, at broker: String) -> Bool {
+    package func inspectIsWritable(_ topic: String, at broker: String) -> Bool {
         (inspectPermission(topic, at: broker) ?? 0) & PermissionBits.write != 0
     }
 
     /// The permission of those queues; nil when there are none.
-    public func inspectPermission(_ topic: String, at broker: String) -> Int32? {
+    package func inspectPermission(_ topic: String, at broker: String) -> Int32? {
         guard let group = broker.withBytes({ registry.tables.group(named: $0) }),
             let topic = topic.withBytes({ registry.tables.names.topics.lookup($0) })
         else { return nil }
@@ -37,15 +37,15 @@ extension NameServer {
     }
 
     /// Every replica that routes and cluster views name, as `name:id at address`, by group name and id.
-    public var served: [String] {
+    package var served: [String] {
         registry.sortedShownGroups().flatMap { group in
             registry.served(group).included.map { "\(registry.text(of: group)):\($0.id) at \($0.address)" }
         }
     }
 
     /// Grows with every change of what is served; a repeated heartbeat changes nothing.
-    public var tableTick: UInt64 { registry.now }
+    package var tableTick: UInt64 { registry.now }
 
     /// Whether a table still stores the topic's name, for whatever reason.
-    public func inspectIsNamed(topic: String) -> Bool { registry.inspectIsNamed(topic: topic) }
+    package func inspectIsNamed(topic: String) -> Bool { registry.inspectIsNamed(topic: topic) }
 }

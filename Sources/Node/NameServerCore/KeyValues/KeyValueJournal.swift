@@ -9,9 +9,9 @@ import Basics
 ///
 /// After any error the journal's file is in doubt: nobody knows what of it the disk holds. It is written anew then, whole,
 /// without what was refused. So what is durable stands in memory, too, until kvConfig.json has it.
-public struct KeyValueJournal: Sendable {
+package struct KeyValueJournal: Sendable {
     /// What the shell is to do with the journal's file.
-    public enum Writing: Hashable, Sendable {
+    package enum Writing: Hashable, Sendable {
         /// `FileStore.extend`.
         case extend(from: Int, [UInt8])
         /// `FileStore.replace`, without a backup.
@@ -60,12 +60,12 @@ public struct KeyValueJournal: Sendable {
     private var journalFails = false
     private var checkpointFails = false
     /// kvConfig.json is to be written though nothing has changed.
-    public private(set) var isUnfit: Bool
+    package private(set) var isUnfit: Bool
 
     /// Begins with what was found at the start.
     ///
     /// - Parameter isDamaged: whether one of the files that a checkpoint writes is to be written in any case.
-    public init(_ found: KeyValueRecovery, isDamaged: Bool) {
+    package init(_ found: KeyValueRecovery, isDamaged: Bool) {
         base = found.hash
         isUnfit = isDamaged
         // With the first journal kvConfig.json gets its checksum.
@@ -79,17 +79,17 @@ public struct KeyValueJournal: Sendable {
     // MARK: The journal
 
     /// Whether something went wrong and has not gone right since.
-    public var isFailing: Bool { journalFails || checkpointFails }
+    package var isFailing: Bool { journalFails || checkpointFails }
     /// Changes that could not be refused and are not on disk.
-    public var unsavedCount: Int { waiting.count + unsaved.changes.count }
+    package var unsavedCount: Int { waiting.count + unsaved.changes.count }
     /// Whether kvConfig.json must be written before the journal takes further changes.
-    public var isFull: Bool { size >= Self.limit }
+    package var isFull: Bool { size >= Self.limit }
     /// Whether a write of the journal is under way.
-    public var isWriting: Bool { underWay != nil }
+    package var isWriting: Bool { underWay != nil }
     /// Whether nothing is under way.
-    public var isIdle: Bool { underWay == nil && copying == nil }
+    package var isIdle: Bool { underWay == nil && copying == nil }
     /// Whether nothing is left to do.
-    public var isSettled: Bool { isIdle && !isUnfinished && !isBehind }
+    package var isSettled: Bool { isIdle && !isUnfinished && !isBehind }
     /// Whether `begin` would have anything to do without new changes.
     private var isUnfinished: Bool {
         if case .doubtful = file { return true }
@@ -97,7 +97,7 @@ public struct KeyValueJournal: Sendable {
     }
 
     /// Keeps a change that is in force already.
-    public mutating func keep(_ change: KeyValueChange) {
+    package mutating func keep(_ change: KeyValueChange) {
         waiting[change.place] = Self.joined(waiting[change.place], change)
     }
 
@@ -109,12 +109,12 @@ public struct KeyValueJournal: Sendable {
     }
 
     /// Keeps that deletions were forgotten.
-    public mutating func keep(forgotten stamp: UInt64) { forgotten = max(forgotten, stamp) }
+    package mutating func keep(forgotten stamp: UInt64) { forgotten = max(forgotten, stamp) }
 
     /// Begins the next write; nil when one is under way, or there is nothing to write now. `end` follows.
     ///
     /// - Parameter requested: changes that come into force when `end` was called without a failure.
-    public mutating func begin(_ requested: [KeyValueChange], now: Instant) -> Writing? {
+    package mutating func begin(_ requested: [KeyValueChange], now: Instant) -> Writing? {
         guard underWay == nil, !requested.isEmpty || (isUnfinished && now >= retriesAt) else { return nil }
         if !isFull { (unsaved, waiting, forgotten) = ((waiting, forgotten), [:], 0) }
         // The stamps of those requested, if they have any, are later than of those that waited.
@@ -136,7 +136,7 @@ public struct KeyValueJournal: Sendable {
     }
 
     /// The write is durable, or has failed, which nobody may rely on.
-    public mutating func end(hasFailed: Bool, now: Instant) {
+    package mutating func end(hasFailed: Bool, now: Instant) {
         guard let writing = underWay else { preconditionFailure("no write of the journal is under way") }
         underWay = nil
         journalFails = hasFailed
@@ -175,10 +175,10 @@ public struct KeyValueJournal: Sendable {
     // MARK: kvConfig.json
 
     /// Whether kvConfig.json lacks something.
-    public var isBehind: Bool { !parts.isEmpty || checkpointFails || isUnfit }
+    package var isBehind: Bool { !parts.isEmpty || checkpointFails || isUnfit }
 
     /// When `begin` or `beginCheckpoint` should be called again if nothing happens before; nil for never.
-    public var wakesAt: Instant? {
+    package var wakesAt: Instant? {
         let checkpoint = isBehind && copying == nil ? checkpointDue : nil
         let retry = isUnfinished && underWay == nil ? retriesAt : nil
         return [checkpoint, retry].compactMap(\.self).min()
@@ -190,7 +190,7 @@ public struct KeyValueJournal: Sendable {
     ///
     /// - Parameter isLast: the node is about to end, so that it is time in any case.
     /// - Returns: the journal's records since the last call, for the copy that the shell keeps; nil when there is nothing to do.
-    public mutating func beginCheckpoint(now: Instant, isLast: Bool = false) -> [[UInt8]]? {
+    package mutating func beginCheckpoint(now: Instant, isLast: Bool = false) -> [[UInt8]]? {
         guard copying == nil, isBehind, isLast || now >= checkpointDue else { return nil }
         copying = (parts.count, now)
         return Array(parts[copied...])
@@ -199,7 +199,7 @@ public struct KeyValueJournal: Sendable {
     /// kvConfig.json is written.
     ///
     /// - Parameter hash: `KeyValueRecord.hash` of its content; nil when that has failed.
-    public mutating func endCheckpoint(hash: UInt64?, now: Instant) {
+    package mutating func endCheckpoint(hash: UInt64?, now: Instant) {
         guard let (count, began) = copying else { preconditionFailure("no checkpoint is under way") }
         copying = nil
         copied = count

@@ -5,25 +5,25 @@ import Basics
 import Remoting
 
 /// One key's new state, as the journal keeps it.
-public struct KeyValueChange: Hashable, Sendable {
+package struct KeyValueChange: Hashable, Sendable {
     /// The key's namespace.
-    public var namespace: String
+    package var namespace: String
     /// The key.
-    public var key: String
+    package var key: String
     /// Nil deletes it.
-    public var value: String?
+    package var value: String?
     /// Whether a namespace that does not exist is made although there is no value.
-    public var makesNamespace = false
+    package var makesNamespace = false
     /// `KeyValueRecord.hash` of what the key held before, so that a value that somebody else put into kvConfig.json is
     /// told from one that the journal knows.
-    public var replaced: UInt64 = 0
+    package var replaced: UInt64 = 0
     /// The gossip layer's stamp of the write; 0 without one.
-    public var stamp: UInt64 = 0
+    package var stamp: UInt64 = 0
     /// The node that took the write.
-    public var node = ""
+    package var node = ""
 
     /// A change without a stamp.
-    public init(namespace: String, key: String, value: String?) {
+    package init(namespace: String, key: String, value: String?) {
         self.namespace = namespace
         self.key = key
         self.value = value
@@ -40,7 +40,7 @@ public struct KeyValueChange: Hashable, Sendable {
 
 extension KVConfigFile {
     /// Brings a key into its new state.
-    public mutating func apply(_ change: KeyValueChange) {
+    package mutating func apply(_ change: KeyValueChange) {
         if change.value != nil || change.makesNamespace {
             configTable[change.namespace, default: [:]][change.key] = change.value
         } else {
@@ -60,7 +60,7 @@ extension KVConfigFile {
 ///
 /// Base and forgotten: one word (8). Change: `replaced` (8), `stamp` (8), then node, namespace, key and value (varint length,
 /// UTF-8; a deletion has no value).
-public enum KeyValueRecord: Hashable, Sendable {
+package enum KeyValueRecord: Hashable, Sendable {
     /// `hash` of the kvConfig.json that the records change; 0 for no file.
     case base(UInt64)
     /// Deletions with this stamp or an older one are remembered no more.
@@ -78,7 +78,7 @@ public enum KeyValueRecord: Hashable, Sendable {
     private static let unkeyed = KeyedHash(low: 0, high: 0)
 
     /// Names the content of a file; never 0.
-    public static func hash(of bytes: [UInt8]) -> UInt64 { max(1, unkeyed.hash(bytes)) }
+    package static func hash(of bytes: [UInt8]) -> UInt64 { max(1, unkeyed.hash(bytes)) }
 
     /// Names a value; 0 for none.
     static func hash(of value: String?) -> UInt64 { value.map { max(1, $0.withBytes(unkeyed.hash)) } ?? 0 }
@@ -110,7 +110,7 @@ public enum KeyValueRecord: Hashable, Sendable {
     /// All whole records, in order.
     ///
     /// - Parameter damaged: set when something between two records was left out; what is torn at the end is no damage.
-    public static func decode(_ journal: [UInt8], damaged: inout Bool) -> [KeyValueRecord] {
+    package static func decode(_ journal: [UInt8], damaged: inout Bool) -> [KeyValueRecord] {
         journal.withUnsafeBytes { bytes in
             var records: [KeyValueRecord] = []
             var (offset, hasSkipped) = (0, false)

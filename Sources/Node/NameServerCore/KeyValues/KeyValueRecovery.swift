@@ -5,9 +5,9 @@ import Remoting
 /// People edit, copy and delete kvConfig.json, disks damage it, and a node may end between writing it and beginning a new
 /// journal. The file always counts. The journal is replayed only onto the file that it names, onto this node's own next
 /// checkpoint of that file, or in place of a file that cannot be read.
-public struct KeyValueRecovery: Sendable {
+package struct KeyValueRecovery: Sendable {
     /// What became of kvConfig.json since the node wrote it.
-    public enum Standing: Hashable, Sendable {
+    package enum Standing: Hashable, Sendable {
         /// Nothing, as far as is known.
         case asLeft
         /// It has another content, to which the journal still belongs or adds nothing.
@@ -21,25 +21,25 @@ public struct KeyValueRecovery: Sendable {
     }
 
     /// All keys.
-    public private(set) var file: KVConfigFile
+    package private(set) var file: KVConfigFile
     /// `KeyValueRecord.hash` of kvConfig.json; 0 without one.
-    public let hash: UInt64
+    package let hash: UInt64
     /// See `Standing`.
-    public let standing: Standing
+    package let standing: Standing
     /// What the journal adds to kvConfig.json; `file` has it already.
-    public private(set) var changes: [KeyValueChange] = []
+    package private(set) var changes: [KeyValueChange] = []
     /// Deletions with this stamp or an older one are remembered no more; 0 when the journal says nothing of them.
-    public private(set) var forgotten: UInt64 = 0
+    package private(set) var forgotten: UInt64 = 0
     /// Keys for which the journal has another value than kvConfig.json and is not replayed, in order.
-    public private(set) var overruled: [String] = []
+    package private(set) var overruled: [String] = []
     /// Whether there is a journal.
-    public let hasJournal: Bool
+    package let hasJournal: Bool
     /// Whether it adds nothing to the kvConfig.json that is there.
     let isJournalFresh: Bool
     /// Whether it holds changes.
-    public let hasChanges: Bool
+    package let hasChanges: Bool
     /// Whether something is missing in the middle of the journal.
-    public let isJournalDamaged: Bool
+    package let isJournalDamaged: Bool
 
     /// Puts both together.
     ///
@@ -47,7 +47,7 @@ public struct KeyValueRecovery: Sendable {
     ///   - bytes: the content of kvConfig.json; nil without one.
     ///   - file: what it says; nil when it cannot be read.
     ///   - backup: reads kvConfig.json.bak; called only if kvConfig.json is not the file that the journal names.
-    public init(_ bytes: [UInt8]?, _ file: KVConfigFile?, journal: [UInt8]?, backup: () -> [UInt8]? = { nil }) {
+    package init(_ bytes: [UInt8]?, _ file: KVConfigFile?, journal: [UInt8]?, backup: () -> [UInt8]? = { nil }) {
         self.file = file ?? KVConfigFile()
         hash = bytes.map(KeyValueRecord.hash) ?? 0
         hasJournal = journal != nil

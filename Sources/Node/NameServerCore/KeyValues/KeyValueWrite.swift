@@ -1,9 +1,9 @@
 // PUT_KV_CONFIG (100), GET_KV_CONFIG (101), DELETE_KV_CONFIG (102), GET_KVLIST_BY_NAMESPACE (219): protocol.md 2.2, 2.3.
 
 /// A request to set or delete a key, which is not in force before it is on disk.
-public struct KeyValueWrite: Sendable {
+package struct KeyValueWrite: Sendable {
     /// What is to be on disk.
-    public var change: KeyValueChange
+    package var change: KeyValueChange
     let isDeletion: Bool
     let arrival: Arrival
     /// By how many bytes it adds to the store.

@@ -76,7 +76,7 @@ extension CommandHeader {
 }
 
 /// A registration whose body is being decoded elsewhere: all that is needed to finish it, in memory of its own.
-public struct PendingRegistration: Sendable {
+package struct PendingRegistration: Sendable {
     /// What the core remembers of it. A registration, an unregistration or a close that arrives meanwhile and is newer
     /// makes it void; its ticket is torn up then.
     struct Ticket: Sendable {
@@ -103,14 +103,14 @@ public struct PendingRegistration: Sendable {
     /// Inflates and parses the body: milliseconds of work that any thread may do.
     ///
     /// What is left of the registration for `NameServer.begin` needs the body no more; see `withoutBody`.
-    public func decode() -> Result<RegistrationBody, RemotingError> {
+    package func decode() -> Result<RegistrationBody, RemotingError> {
         body.withUnsafeBytes { bytes in
             Self.decode(bytes, request.layout, receivedAt: arrival.wallTime)
         }
     }
 
     /// The same for `NameServer.begin`, which asks for the decoded body.
-    public var withoutBody: PendingRegistration {
+    package var withoutBody: PendingRegistration {
         var registration = self
         registration.body = []
         return registration

@@ -2,11 +2,11 @@ import Basics
 import Remoting
 
 /// A position in `NameServer.views`, or `mainPort`.
-public typealias ViewIndex = Int16
+package typealias ViewIndex = Int16
 
 extension ViewIndex {
     /// No view: brokers have the addresses that they advertise.
-    public static let mainPort: ViewIndex = -1
+    package static let mainPort: ViewIndex = -1
 }
 
 /// The clients that an answer is for.

@@ -68,11 +68,11 @@ struct RequestCounts: ~Copyable {
 }
 
 /// How the requests of one code ended.
-public struct RequestCount: Hashable, Sendable {
+package struct RequestCount: Hashable, Sendable {
     /// The code; nil for all those that nobody serves.
-    public var code: Int32?
+    package var code: Int32?
     /// Answered as asked; a route that does not exist is such an answer.
-    public var succeeded: Int
+    package var succeeded: Int
     /// Answered with an error.
-    public var failed: Int
+    package var failed: Int
 }

@@ -5,11 +5,11 @@ import ProblemCatalogue
 import Remoting
 
 /// A problem that the shell has found. It needs an operator's attention, although routes are not affected.
-public struct NodeWarning: Hashable, Sendable {
+package struct NodeWarning: Hashable, Sendable {
     /// A stable identifier for programs, for example `storage`.
-    public var reason: String
+    package var reason: String
     /// The message for operators.
-    public var text: String
+    package var text: String
     /// The problem with its parameters.
     package var statement: Statement
 
@@ -26,7 +26,7 @@ extension Statement {
 }
 
 /// Why a served broker group has no master.
-public enum MasterAbsence: String, Hashable, Sendable {
+package enum MasterAbsence: String, Hashable, Sendable {
     /// The master is missing or excluded, so producers cannot send to the group's writable topics.
     case lost
     /// A slave acts as master (`enableActingMaster`, protocol.md 4.8): readers are served, writers go to other groups.

@@ -1,9 +1,9 @@
 import Basics
 
 /// One change of the tables or settings, and why; a heartbeat is none.
-public struct TableEvent: Hashable, Sendable {
+package struct TableEvent: Hashable, Sendable {
     /// What happened.
-    public enum Kind: String, Hashable, Sendable, CaseIterable {
+    package enum Kind: String, Hashable, Sendable, CaseIterable {
         /// A replica that had no live entry registered.
         case registered
         /// A known replica registered something else than before, or over another connection.
@@ -59,15 +59,15 @@ public struct TableEvent: Hashable, Sendable {
     }
 
     /// Counts up from 1 over the life of the node.
-    public var sequence: UInt64
+    package var sequence: UInt64
     /// When it happened, by the wall clock.
-    public var wallTime: WallTime
+    package var wallTime: WallTime
     /// What happened.
-    public var kind: Kind
+    package var kind: Kind
     /// Which replica it is about; nil when it is about none, or about a whole group.
-    public var broker: ReplicaIdentity?
+    package var broker: ReplicaIdentity?
     /// One line for people, with the cause.
-    public var text: String
+    package var text: String
     /// The names and numbers in `text`; nil if that had to be truncated.
     package var facts: EventFacts?
 }

@@ -4,42 +4,42 @@ import Platform
 import RemotingTransport
 
 /// What a node's HTTP port is told at start.
-public struct HTTPOptions: Sendable {
+package struct HTTPOptions: Sendable {
     /// Where it listens; port 0 lets the system choose.
-    public var listen: Address
+    package var listen: Address
     /// Bounds of its connections, requests and streams.
-    public var server = HTTPServerOptions()
+    package var server = HTTPServerOptions()
     /// Every node of the cluster by name, itself included, with the address that clients dial: what `/rocketmq/nsaddr`
     /// lists.
-    public var nodes: [(name: String, address: Address)] = []
+    package var nodes: [(name: String, address: Address)] = []
     /// The cluster's label, for the page; empty for none.
-    public var cluster = ""
+    package var cluster = ""
     /// Makes what the node shows at `/` and below `/page`; nil (the default) for nothing but a list of what else there is.
-    public var page: (@Sendable (NodePageSite) -> any NodePage)?
+    package var page: (@Sendable (NodePageSite) -> any NodePage)?
     /// What the page dials the nodes with, made of the node's own platform. Nil: TLS if this node accepts nothing else.
-    public var pageDialling: (@Sendable (any Platform) -> any Platform)?
+    package var pageDialling: (@Sendable (any Platform) -> any Platform)?
     /// What the page's questions to the nodes are signed with, where lookups need an account; nil = they are not signed.
-    public var pageSigner: RequestSigner?
+    package var pageSigner: RequestSigner?
     /// Whether `/metrics` has the age of each broker, one series a broker. Default false.
-    public var hasBrokerMetrics = false
+    package var hasBrokerMetrics = false
     /// How often event streams get a summary. Default 1 s.
-    public var summaryInterval: Duration = .seconds(1)
+    package var summaryInterval: Duration = .seconds(1)
     /// What the process uses, when somebody can tell.
-    public var processFigures: (@Sendable () -> ProcessFigures)?
+    package var processFigures: (@Sendable () -> ProcessFigures)?
 
     /// Options with the defaults above.
-    public init(listen: Address) { self.listen = listen }
+    package init(listen: Address) { self.listen = listen }
 }
 
 /// What the node's process uses, by the operating system's account.
-public struct ProcessFigures: Hashable, Sendable {
+package struct ProcessFigures: Hashable, Sendable {
     /// Memory in use, in bytes.
-    public var residentBytes: Int
+    package var residentBytes: Int
     /// Processor time so far, user and system together.
-    public var cpuTime: Duration
+    package var cpuTime: Duration
 
     /// Puts the figures together.
-    public init(residentBytes: Int, cpuTime: Duration) {
+    package init(residentBytes: Int, cpuTime: Duration) {
         self.residentBytes = residentBytes
         self.cpuTime = cpuTime
     }

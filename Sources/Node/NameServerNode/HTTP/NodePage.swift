@@ -6,7 +6,7 @@ import RemotingTransport
 /// What a node shows to browsers at `/` and everything below `/page`.
 ///
 /// The node knows nothing of what is on it: whoever starts the node hands it over (`HTTPOptions.page`).
-public protocol NodePage: AnyObject {
+package protocol NodePage: AnyObject {
     /// Answers a request whose path is empty or begins with `page`, now or later.
     func respond(to request: HTTPRequest, _ reply: HTTPReply)
     /// Ends all streams: the port is about to close.
@@ -14,20 +14,20 @@ public protocol NodePage: AnyObject {
 }
 
 /// What a node tells the page that it shows.
-public struct NodePageSite {
+package struct NodePageSite {
     /// The node's own platform.
-    public let platform: any Platform
+    package let platform: any Platform
     /// The cluster's label; empty for none.
-    public let cluster: String
+    package let cluster: String
     /// The node's name.
-    public let node: String
+    package let node: String
     /// All nodes of the cluster, as far as the configuration names them; this one alone when it names none. To be asked when
     /// they are needed, since the system may choose ports.
-    public let nodes: () -> [(name: String, address: Address)]
+    package let nodes: () -> [(name: String, address: Address)]
     /// What the nodes are dialled with.
-    public let dialling: any Platform
+    package let dialling: any Platform
     /// What questions to the nodes are signed with; nil = they are not signed.
-    public let sign: RequestSigner?
+    package let sign: RequestSigner?
 }
 
 extension HTTPRequest {

@@ -6,17 +6,17 @@ import Platform
 import Remoting
 
 /// Whether and where a node remembers its past.
-public struct HistoryOptions: Sendable {
+package struct HistoryOptions: Sendable {
     /// The file; nil = in memory only, until the node ends.
-    public var path: String?
+    package var path: String?
     /// Whether `path` is ignored, and the file follows the node's `kvConfigPath`.
     private var followsKeyValues = false
 
     /// A history in a file, or in memory.
-    public init(path: String?) { self.path = path }
+    package init(path: String?) { self.path = path }
 
     /// In the folder where key-values are kept; in memory when they are.
-    public init(besides kvConfigPath: String) { path = kvConfigPath.isEmpty ? nil : kvConfigPath + ".history" }
+    package init(besides kvConfigPath: String) { path = kvConfigPath.isEmpty ? nil : kvConfigPath + ".history" }
 
     /// A history beside the key-values that the node starts with. `serve` may still move those after it has read the settings.
     static var besideKeyValues: HistoryOptions {

@@ -129,7 +129,7 @@ extension NodeOptions {
     /// Reads the key-value files as a node does at its start, and changes nothing.
     ///
     /// - Throws: what would abort the start.
-    public func checkKeyValueFiles(on platform: any Platform) throws(PlatformError) {
+    package func checkKeyValueFiles(on platform: any Platform) throws(PlatformError) {
         guard !properties.kvConfigPath.isEmpty else { return }
         _ = try KeyValueFiles.read(properties.kvConfigPath, limit: kvFileLimit, on: platform)
     }

@@ -3,22 +3,22 @@ import FailureDetector
 import GossipCore
 
 /// Whether and where a node dials brokers to probe them.
-public struct ProbeOptions: Hashable, Sendable {
+package struct ProbeOptions: Hashable, Sendable {
     /// Whether the node dials brokers at all. Default true.
-    public var isEnabled = true
+    package var isEnabled = true
     /// A broker that advertises an address in one of these networks is probed there. Default none: a broker is probed at the
     /// address that its registration came from, so that a registration cannot make the node dial a third party.
-    public var advertisedNetworks: [AddressBlock] = []
+    package var advertisedNetworks: [AddressBlock] = []
     /// Silence after which a broker is drained until it answers again, in every gossip mode. At least 5 s. Default nil: never.
-    public var drainAfter: Duration?
+    package var drainAfter: Duration?
     /// Probe connections open at the same time. Default 12,000: one for each of 10,000 brokers, and a second one for a fifth.
-    public var connectionLimit = 12_000
+    package var connectionLimit = 12_000
     /// How many times faster than real time an experiment runs; 1 to 100, default 1. It divides all timeouts of the detector
     /// except `gossip.closeGrace`, which the experiment has already divided, as it has the heartbeat.
     package var timeScale = 1
 
     /// The defaults above.
-    public init() {}
+    package init() {}
 
     /// Where a broker is probed; nil for nowhere. The port is always the advertised one.
     ///

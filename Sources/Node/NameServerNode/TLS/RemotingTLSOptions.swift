@@ -2,9 +2,9 @@ import SecureTransport
 
 /// TLS on the port of brokers and clients (protocol.md 5.6): plain and secured connections share it, told apart by their
 /// first byte.
-public struct RemotingTLSOptions: Hashable, Sendable {
+package struct RemotingTLSOptions: Hashable, Sendable {
     /// RocketMQ's `tls.server.mode`.
-    public enum Mode: String, Sendable, CaseIterable {
+    package enum Mode: String, Sendable, CaseIterable {
         /// TLS connections are closed.
         case disabled
         /// Both kinds are served. RocketMQ's default, and ours.
@@ -15,34 +15,34 @@ public struct RemotingTLSOptions: Hashable, Sendable {
 
     /// PEM files by their paths. A certificate and its key belong together: they are looked at again while the node runs, and
     /// taken when both have changed.
-    public struct Files: Hashable, Sendable {
+    package struct Files: Hashable, Sendable {
         /// The certificate, followed by intermediate ones.
-        public var certificate: String
+        package var certificate: String
         /// Its key.
-        public var privateKey: String
+        package var privateKey: String
         /// The key's password, if it has one.
-        public var password: String?
+        package var password: String?
 
         /// Two files.
-        public init(certificate: String, privateKey: String, password: String? = nil) {
+        package init(certificate: String, privateKey: String, password: String? = nil) {
             (self.certificate, self.privateKey, self.password) = (certificate, privateKey, password)
         }
     }
 
     /// What is served. Default permissive.
-    public var mode = Mode.permissive
+    package var mode = Mode.permissive
     /// What the node shows; nil makes a certificate for testing at the first connection that wants one (`isForTesting`), or else
     /// closes TLS connections, as RocketMQ does.
-    public var files: Files?
+    package var files: Files?
     /// RocketMQ's `tls.test.mode.enable`: without files, a certificate is made that proves nothing. Default true, as RocketMQ's.
-    public var isForTesting = true
+    package var isForTesting = true
     /// What clients must show. Default nothing.
-    public var clientCertificates = ServerCredentials.ClientCertificates.none
+    package var clientCertificates = ServerCredentials.ClientCertificates.none
     /// Who must have issued the clients' certificates, a PEM file's path; nil takes any.
-    public var authority: String?
+    package var authority: String?
     /// What is agreed on with clients. Default: TLS 1.2 and 1.3, with OpenSSL's choice of ciphers.
-    public var ciphers = CipherChoice()
+    package var ciphers = CipherChoice()
 
     /// RocketMQ's defaults.
-    public init() {}
+    package init() {}
 }

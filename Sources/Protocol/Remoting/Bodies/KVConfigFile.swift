@@ -1,15 +1,15 @@
 import Basics
 
 /// The content of RocketMQ's kvConfig.json: the whole KV store (protocol.md 5.5).
-public struct KVConfigFile: Hashable, Sendable {
+package struct KVConfigFile: Hashable, Sendable {
     /// Namespace to key to value. A namespace may be empty.
-    public var configTable: [String: [String: String]]
+    package var configTable: [String: [String: String]]
 
     /// Wraps a store; the empty one stands for a missing file.
-    public init(configTable: [String: [String: String]] = [:]) { self.configTable = configTable }
+    package init(configTable: [String: [String: String]] = [:]) { self.configTable = configTable }
 
     /// Where a file's bytes are no UTF-8 any more; nil when all of them are.
-    public static func firstInvalidByte(in bytes: [UInt8]) -> Int? {
+    package static func firstInvalidByte(in bytes: [UInt8]) -> Int? {
         if bytes.withUnsafeBytes(\.isUTF8) { return nil }
         var parser = Unicode.UTF8.ForwardParser()
         var (rest, offset) = (bytes.makeIterator(), 0)
@@ -21,7 +21,7 @@ public struct KVConfigFile: Hashable, Sendable {
     /// one value that somebody saved in another encoding does not cost the others.
     ///
     /// - Throws: `.body` when the text is malformed, `.missingValue` when it is no object or lacks `configTable`.
-    public init(decoding bytes: [UInt8]) throws(RemotingError) {
+    package init(decoding bytes: [UInt8]) throws(RemotingError) {
         let isText = bytes.withUnsafeBytes(\.isUTF8)
         let bytes = isText ? bytes : Array(String(decoding: bytes, as: UTF8.self).utf8)
         let result = bytes.withUnsafeBytes { bytes in
@@ -51,7 +51,7 @@ public struct KVConfigFile: Hashable, Sendable {
     }
 
     /// The file's bytes: compact, keys ascending.
-    public func encoded() -> [UInt8] {
+    package func encoded() -> [UInt8] {
         JSONWriter.object(.legacy) { json in
             json.member("configTable", map: configTable) { json, values in json.map(values) { $0.add($1) } }
         }

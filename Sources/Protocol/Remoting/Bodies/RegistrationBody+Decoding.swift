@@ -10,7 +10,7 @@ extension RegistrationBody {
     ///   - compressed: the request's ext field. A zlib stream is recognised without it, since 5.3.3 brokers forget it.
     ///   - receivedAt: the timestamp of a DataVersion that has none.
     /// - Throws: `.body`, `.missingValue`, `.limit`: the request is answered with code 1 and changes nothing.
-    public static func decode(
+    package static func decode(
         _ body: UnsafeRawBufferPointer, version: Int32, compressed: Bool, receivedAt: WallTime
     ) throws(RemotingError) -> RegistrationBody {
         guard version >= 0 else { throw RemotingError(.body, "request version \(version)") }
@@ -50,7 +50,7 @@ extension RegistrationBody {
     ///   - known: of a body with the same request version.
     ///   - limit: bytes that may be read; of a compressed body eight times as many that it may inflate to.
     /// - Returns: nil when it is to be decoded as a whole: it is malformed, or nearly all of it is new.
-    public static func difference(
+    package static func difference(
         _ body: UnsafeRawBufferPointer, since known: TopicRuns, version: Int32, readingAtMost limit: Int,
         receivedAt: WallTime
     ) -> RegistrationBody? {

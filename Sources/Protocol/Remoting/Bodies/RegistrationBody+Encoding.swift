@@ -10,7 +10,7 @@ extension RegistrationBody {
     ///   - filterServers: ignored below version 37, whose form has none.
     ///   - mappingDataVersion: v5, JSON only; nobody but brokers reads it. Default counter 0 at the same time.
     ///   - mappingInfos: v5 only.
-    public static func encode(
+    package static func encode(
         topics: [TopicConfig], dataVersion: DataVersion, filterServers: [String] = [], compressed: Bool = false,
         version: Int32 = RemotingVersion.v5_3_3, mappingDataVersion: DataVersion? = nil,
         mappingInfos: [TopicQueueMapping] = []

@@ -8,32 +8,32 @@
 import Basics
 
 /// One topic of a registration; its names are ranges of `RegistrationBody.names`.
-public struct PackedTopic: Hashable, Sendable {
+package struct PackedTopic: Hashable, Sendable {
     /// Offset of the topic's name.
-    public var nameStart: UInt32 = 0
+    package var nameStart: UInt32 = 0
     /// Bytes of the topic's name.
-    public var nameLength: UInt32 = 0
+    package var nameLength: UInt32 = 0
     /// Offset of its key in the broker's table; the name's own offset when both are the same text.
-    public var keyStart: UInt32 = 0
+    package var keyStart: UInt32 = 0
     /// Bytes of the key.
-    public var keyLength: UInt32 = 0
+    package var keyLength: UInt32 = 0
     /// Default 16.
-    public var readQueueNums: Int32 = 16
+    package var readQueueNums: Int32 = 16
     /// Default 16.
-    public var writeQueueNums: Int32 = 16
+    package var writeQueueNums: Int32 = 16
     /// See `PermissionBits`. Default read and write.
-    public var perm: Int32 = PermissionBits.read | PermissionBits.write
+    package var perm: Int32 = PermissionBits.read | PermissionBits.write
     /// Bit 0: unit, bit 1: unit subscription.
-    public var topicSysFlag: Int32 = 0
+    package var topicSysFlag: Int32 = 0
     /// Whether messages keep their order across broker failures.
-    public var order = false
+    package var order = false
     /// Whether its attribute `message.type` is `FIFO`.
-    public var isFIFO = false
+    package var isFIFO = false
 
     /// Whether it was declared as ordered, in the way of 4.x or of 5.x.
-    public var isOrderedOrFIFO: Bool { order || isFIFO }
+    package var isOrderedOrFIFO: Bool { order || isFIFO }
     /// Whether the key in the broker's table is the topic's name, as it should be.
-    public var isUnderItsName: Bool { keyStart == nameStart }
+    package var isUnderItsName: Bool { keyStart == nameStart }
 
     /// Sets `isFIFO` from the JSON of the attributes. No other attribute has this value, so the JSON need not be parsed.
     mutating func readAttributes(_ json: UnsafeRawBufferPointer) {
@@ -46,30 +46,30 @@ public struct PackedTopic: Hashable, Sendable {
 }
 
 /// A registration's body (protocol.md 2.4, 3.7), decoded.
-public struct RegistrationBody: Hashable, Sendable {
+package struct RegistrationBody: Hashable, Sendable {
     /// Which state of the broker's topics this is.
-    public var dataVersion = DataVersion.zero
+    package var dataVersion = DataVersion.zero
     /// In order of arrival, each key once: of a repeated one the last entry counts.
     ///
     /// Names are unique too, except when `hasForeignKeys`: then the last topic of a name counts.
-    public var topics: ContiguousArray<PackedTopic> = []
+    package var topics: ContiguousArray<PackedTopic> = []
     /// All names and keys, UTF-8, back to back.
-    public var names: [UInt8] = []
+    package var names: [UInt8] = []
     /// Whether some topic's key in the broker's table is not its name.
-    public var hasForeignKeys = false
+    package var hasForeignKeys = false
     /// nil when not given, which leaves the broker's list as it is; an empty list clears it.
-    public var filterServers: [String]? = []
+    package var filterServers: [String]? = []
     /// Static topics' queue mappings, in order of arrival, each topic once.
-    public var mappingInfos: [TopicQueueMapping] = []
+    package var mappingInfos: [TopicQueueMapping] = []
     /// What may be remembered of the topics' text, to read the next body by; empty when it is no usual JSON.
-    public var runs = TopicRuns()
+    package var runs = TopicRuns()
     /// Topics that were not read, since they stand as in the body before (`difference`); usually none. They are not in `topics`.
-    public var kept: ContiguousArray<KeptTopics> = []
+    package var kept: ContiguousArray<KeptTopics> = []
     /// The moment's time in `mappingDataVersion`, which differs in each body of a 5.x broker and is not read; nil for none.
-    public var unreadDigits: UnreadDigits?
+    package var unreadDigits: UnreadDigits?
 
     /// The body of a registration that has none: no topics, version zero, no filter servers.
-    public init() {}
+    package init() {}
 
     /// Adds a topic whose name the body does not have yet.
     package mutating func append(_ config: TopicConfig, named name: String) {
@@ -83,32 +83,32 @@ public struct RegistrationBody: Hashable, Sendable {
     }
 
     /// All topics, those that were not read included.
-    public var topicCount: Int { kept.reduce(topics.count) { $0 + $1.count } }
+    package var topicCount: Int { kept.reduce(topics.count) { $0 + $1.count } }
 
     /// Calls back with a topic's name.
-    @inlinable public func withName<Result>(
+    @inlinable package func withName<Result>(
         of topic: PackedTopic, _ body: (UnsafeRawBufferPointer) throws -> Result
     ) rethrows -> Result {
         try withNames { try body($0.part(topic.nameStart, topic.nameLength)) }
     }
 
     /// Calls back with all names; cut one out with `UnsafeRawBufferPointer.part`.
-    @inlinable public func withNames<Result>(_ body: (UnsafeRawBufferPointer) throws -> Result) rethrows -> Result {
+    @inlinable package func withNames<Result>(_ body: (UnsafeRawBufferPointer) throws -> Result) rethrows -> Result {
         try names.withUnsafeBytes(body)
     }
 
     /// A topic's name as a string.
-    public func name(of topic: PackedTopic) -> String {
+    package func name(of topic: PackedTopic) -> String {
         withName(of: topic) { String(decoding: $0, as: UTF8.self) }
     }
 
     /// A topic's key in the broker's table as a string; mostly its name.
-    public func key(of topic: PackedTopic) -> String {
+    package func key(of topic: PackedTopic) -> String {
         withNames { String(decoding: $0.part(topic.keyStart, topic.keyLength), as: UTF8.self) }
     }
 
     /// The topics as owning values. The filter type is not kept, and of the attributes only the message type FIFO.
-    public var topicConfigs: [TopicConfig] {
+    package var topicConfigs: [TopicConfig] {
         topics.map { topic in
             var config = TopicConfig(
                 topicName: name(of: topic), readQueueNums: topic.readQueueNums,
@@ -123,7 +123,7 @@ public struct RegistrationBody: Hashable, Sendable {
 
 extension UnsafeRawBufferPointer {
     /// The bytes of a packed name.
-    @inlinable public func part(_ start: UInt32, _ length: UInt32) -> UnsafeRawBufferPointer {
+    @inlinable package func part(_ start: UInt32, _ length: UInt32) -> UnsafeRawBufferPointer {
         UnsafeRawBufferPointer(rebasing: self[Int(start)..<Int(start) + Int(length)])
     }
 }

@@ -59,14 +59,14 @@ public struct TopicQueueMappingInfo: RemotingBody {
 }
 
 /// One entry of a registration's `topicQueueMappingInfoMap`.
-public struct TopicQueueMapping: Hashable, Sendable {
+package struct TopicQueueMapping: Hashable, Sendable {
     /// The key in the map; the topic the NameServer files the mapping under.
-    public var topic: String
+    package var topic: String
     /// The mapping.
-    public var info: TopicQueueMappingInfo
+    package var info: TopicQueueMappingInfo
 
     /// Puts the two together.
-    public init(topic: String, info: TopicQueueMappingInfo) {
+    package init(topic: String, info: TopicQueueMappingInfo) {
         self.topic = topic
         self.info = info
     }

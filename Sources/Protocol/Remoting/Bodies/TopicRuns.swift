@@ -8,7 +8,7 @@
 // hash. Nobody who does not know the hash's key can make two texts that it takes for one.
 
 /// Hashes of a table's text by runs of topics, in the table's order.
-public struct TopicRuns: Hashable, Sendable {
+package struct TopicRuns: Hashable, Sendable {
     struct Run: Hashable {
         private var hashLow: UInt32
         private var hashHigh: UInt32
@@ -44,10 +44,10 @@ public struct TopicRuns: Hashable, Sendable {
     private(set) var runs: ContiguousArray<Run> = []
 
     /// Nothing of no topics.
-    public init() {}
+    package init() {}
 
     /// Nothing of so many topics.
-    public init(unknown topics: Int) {
+    package init(unknown topics: Int) {
         var rest = topics
         while rest > 0 {
             runs.append(Run(unknown: min(rest, Run.mostTopics)))
@@ -56,13 +56,13 @@ public struct TopicRuns: Hashable, Sendable {
     }
 
     /// How many topics there are.
-    public var topicCount: Int { runs.reduce(0) { $0 + $1.topics } }
+    package var topicCount: Int { runs.reduce(0) { $0 + $1.topics } }
 
     /// Whether anything can be found again.
-    public var isKnown: Bool { runs.contains { $0.bytes > 0 } }
+    package var isKnown: Bool { runs.contains { $0.bytes > 0 } }
 
     /// Others follow.
-    public mutating func append(_ others: TopicRuns) {
+    package mutating func append(_ others: TopicRuns) {
         if runs.isEmpty { runs = others.runs } else { runs += others.runs }
     }
 
@@ -76,7 +76,7 @@ public struct TopicRuns: Hashable, Sendable {
     mutating func expect(_ others: TopicRuns) { runs.reserveCapacity(others.runs.count + 4) }
 
     /// Gives back the memory that growing took.
-    public mutating func trim() {
+    package mutating func trim() {
         guard runs.capacity > runs.count + runs.count / 8 + 4 else { return }
         var tight: ContiguousArray<Run> = []
         tight.reserveCapacity(runs.count)
@@ -87,7 +87,7 @@ public struct TopicRuns: Hashable, Sendable {
     /// These topics, ascending places in the table, are no part of it any more, or not as they were.
     ///
     /// - Parameter isRemoved: whether their places are gone, too.
-    public mutating func forget(_ places: ContiguousArray<Int>, isRemoved: Bool) {
+    package mutating func forget(_ places: ContiguousArray<Int>, isRemoved: Bool) {
         var (index, end, kept) = (0, runs.first?.topics ?? 0, 0)
         var left = end
         /// Writes the run back that has been looked at.
@@ -124,21 +124,21 @@ public struct TopicRuns: Hashable, Sendable {
 }
 
 /// Topics in a row that a registration says as the one before did; they were not read again.
-public struct KeptTopics: Hashable, Sendable {
+package struct KeptTopics: Hashable, Sendable {
     /// How many topics that were read stand in front of them.
-    public let readBefore: Int
+    package let readBefore: Int
     /// The first one's place in the remembered table.
-    public let first: Int
+    package let first: Int
     /// How many they are.
-    public internal(set) var count: Int
+    package internal(set) var count: Int
 
     /// The place behind the last one.
-    public var end: Int { first + count }
+    package var end: Int { first + count }
 }
 
 extension ContiguousArray<KeptTopics> {
     /// The topics at these places were kept, too.
-    public mutating func append(_ places: Range<Int>, readBefore: Int) {
+    package mutating func append(_ places: Range<Int>, readBefore: Int) {
         if let last, last.readBefore == readBefore, last.end == places.lowerBound {
             self[count - 1].count += places.count
         } else {

@@ -8,7 +8,7 @@
 import CUniversalHash
 
 /// Hashes of bytes under a key that each process draws anew and never shows.
-public enum UniversalHash {
+package enum UniversalHash {
     /// Longer texts are hashed by Swift's `Hasher`, at a tenth of the speed.
     static let keyedBytes = 4_096
     /// Up to here a text is a name, for which a call costs more than it saves.
@@ -26,7 +26,7 @@ public enum UniversalHash {
 
     /// The hash of a text; equal ones mean equal texts, but for chance.
     @inline(__always)
-    public static func hash(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
+    package static func hash(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
         let count = bytes.count
         guard let start = bytes.baseAddress, count <= keyedBytes else { return unusual(bytes) }
         var key = key

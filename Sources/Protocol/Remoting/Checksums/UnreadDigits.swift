@@ -13,12 +13,12 @@ import CDeflate
 ///
 /// Whatever digits another body has in this place, it says the same if it is the same everywhere else. Anything but digits there
 /// could say something.
-public struct UnreadDigits: Hashable, Sendable {
+package struct UnreadDigits: Hashable, Sendable {
     /// A time in milliseconds has 13. What has more than 18 may be no number to some reader.
     private static let digitCounts = 1...18
 
     /// Offsets in the body.
-    public let place: Range<Int>
+    package let place: Range<Int>
     /// Carries a remainder over the bytes behind the digits.
     private let carry: CRC32Power
     /// What the digits that were found add to the body's CRC-32.
@@ -44,7 +44,7 @@ public struct UnreadDigits: Hashable, Sendable {
     }
 
     /// For senders: the CRC-32 of the body in which the digits were found, `crc32`, once others have taken their place.
-    public func crc32(from crc32: UInt32, with digits: UnsafeRawBufferPointer) -> UInt32 {
+    package func crc32(from crc32: UInt32, with digits: UnsafeRawBufferPointer) -> UInt32 {
         guard let new = share(of: digits) else { preconditionFailure("not \(place.count) digits") }
         return crc32 ^ share ^ new
     }

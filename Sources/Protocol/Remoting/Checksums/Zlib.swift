@@ -2,9 +2,9 @@ import Basics
 import CDeflate
 
 /// Whole zlib streams (RFC 1950), by libdeflate.
-public enum Zlib {
+package enum Zlib {
     /// Whether bytes begin as a zlib stream with the usual 32 KiB window does. No JSON text does.
-    public static func isStream(_ bytes: UnsafeRawBufferPointer) -> Bool {
+    package static func isStream(_ bytes: UnsafeRawBufferPointer) -> Bool {
         bytes.count >= 2 && bytes[0] == 0x78 && (UInt16(bytes[0]) << 8 | UInt16(bytes[1])) % 31 == 0
     }
 
@@ -14,7 +14,7 @@ public enum Zlib {
     ///   - limit: the largest result in bytes; no more is ever allocated.
     ///   - ratio: how many times larger it probably becomes; when it is more, it is inflated twice.
     /// - Throws: `.body` when the stream is damaged, `.limit` when it is too large.
-    public static func inflate(
+    package static func inflate(
         _ bytes: UnsafeRawBufferPointer, limit: Int = BodyLimits.inflatedBytes, ratio: Int = 8
     ) throws(RemotingError) -> [UInt8] {
         guard let decompressor = libdeflate_alloc_decompressor() else { preconditionFailure("no memory to inflate") }
@@ -38,7 +38,7 @@ public enum Zlib {
     }
 
     /// Deflates to a stream, with the header bytes `78 da` of Java's best compression.
-    public static func deflate(_ bytes: UnsafeRawBufferPointer) -> [UInt8] {
+    package static func deflate(_ bytes: UnsafeRawBufferPointer) -> [UInt8] {
         guard let compressor = libdeflate_alloc_compressor(9) else { preconditionFailure("no memory to deflate") }
         defer { libdeflate_free_compressor(compressor) }
         let bound = libdeflate_zlib_compress_bound(compressor, bytes.count)

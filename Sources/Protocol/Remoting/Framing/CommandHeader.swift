@@ -15,7 +15,7 @@ public struct CommandHeader: ~Copyable {
     /// The peer's release (1.7). Default 0.
     public internal(set) var version: Int32 = 0
     /// See `LanguageCode`; other values may arrive in binary headers.
-    public internal(set) var language: UInt8 = LanguageCode.java.rawValue
+    package internal(set) var language: UInt8 = LanguageCode.java.rawValue
     /// Whether ext fields were given, be it an empty object.
     public internal(set) var hasFields = false
 

@@ -3,9 +3,9 @@
 import Basics
 
 /// Recognises and measures a PROXY header, version 1 (a line of text) or 2 (binary).
-public enum ProxyHeader {
+package enum ProxyHeader {
     /// What stands at the front of a connection.
-    public enum Recognition: Hashable, Sendable {
+    package enum Recognition: Hashable, Sendable {
         /// No PROXY header: the bytes belong to the protocol behind it.
         case absent
         /// It may become one: look again when this many bytes are there, counted from the front.
@@ -22,7 +22,7 @@ public enum ProxyHeader {
     /// A frame cannot be mistaken for either form: its first byte is 0 or 1.
     ///
     /// - Throws: `.proxyHeader`, `.limit`: the connection must be closed.
-    public static func recognise(_ bytes: UnsafeRawBufferPointer) throws(RemotingError) -> Recognition {
+    package static func recognise(_ bytes: UnsafeRawBufferPointer) throws(RemotingError) -> Recognition {
         if begins(bytes, with: word) {
             return bytes.count < word.count ? .incomplete(needed: word.count) : try recogniseLine(bytes)
         }

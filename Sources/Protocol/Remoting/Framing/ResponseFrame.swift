@@ -4,7 +4,7 @@
 import Basics
 
 /// The ext fields of an answer.
-public enum ResponseFields {
+package enum ResponseFields {
     /// No `extFields` member.
     case absent
     /// `"extFields":{}`: the answers with a typed header always carry the member.
@@ -16,14 +16,14 @@ public enum ResponseFields {
 }
 
 /// Where an answer began, between `begin` and `end`.
-public struct FrameMark {
+package struct FrameMark {
     fileprivate var start: Int
 }
 
 /// Writes one answer: `begin`, then the body's bytes appended by the caller, then `end`.
-public enum ResponseFrame {
+package enum ResponseFrame {
     /// Appends the frame's words and its JSON header, `JAVA` and version 479 as the reference server.
-    public static func begin(
+    package static func begin(
         _ output: inout ByteWriter, code: Int32, opaque: Int32, remark: String? = nil,
         fields: ResponseFields = .absent
     ) -> FrameMark {
@@ -50,7 +50,7 @@ public enum ResponseFrame {
     }
 
     /// Completes the frame: all bytes appended since `begin` are its body.
-    public static func end(_ output: inout ByteWriter, _ mark: FrameMark) {
+    package static func end(_ output: inout ByteWriter, _ mark: FrameMark) {
         output.patch(bigEndian: UInt32(output.count - mark.start - 4), at: mark.start)
     }
 

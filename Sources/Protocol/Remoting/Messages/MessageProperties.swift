@@ -59,14 +59,14 @@ public struct MessageProperties: Hashable, Sendable, ExpressibleByDictionaryLite
     }
 
     /// Names RocketMQ itself uses.
-    public enum Name {
+    package enum Name {
         /// The id the producer gave: survives retries, so it tells duplicates.
-        public static let uniqueKey = "UNIQ_KEY"
+        package static let uniqueKey = "UNIQ_KEY"
         /// The tag consumers filter by.
-        public static let tags = "TAGS"
+        package static let tags = "TAGS"
         /// Search keys, separated by spaces.
-        public static let keys = "KEYS"
+        package static let keys = "KEYS"
         /// Whether the broker waits for its flush and slave before it answers.
-        public static let waitStore = "WAIT"
+        package static let waitStore = "WAIT"
     }
 }

@@ -55,17 +55,17 @@ public struct StoredMessage: Hashable, Sendable {
     }
 
     /// Bits of `sysFlag`.
-    public enum SysFlag {
+    package enum SysFlag {
         /// The body is compressed.
-        public static let compressed: Int32 = 1 << 0
+        package static let compressed: Int32 = 1 << 0
         /// Bits 2 and 3: 0 none, 1 prepared, 2 commit, 3 rollback.
-        public static let transactionMask: Int32 = 3 << 2
+        package static let transactionMask: Int32 = 3 << 2
         /// The born host is IPv6.
-        public static let bornHostIPv6: Int32 = 1 << 4
+        package static let bornHostIPv6: Int32 = 1 << 4
         /// The store host is IPv6.
-        public static let storeHostIPv6: Int32 = 1 << 5
+        package static let storeHostIPv6: Int32 = 1 << 5
         /// Bits 8 to 10 (v5): how the body is compressed; 0 and 3 are zlib, 1 LZ4, 2 Zstandard.
-        public static let compressionMask: Int32 = 7 << 8
+        package static let compressionMask: Int32 = 7 << 8
     }
 
     /// Longest topic in bytes: RocketMQ's own limit is 255, with the second magic's two length bytes.

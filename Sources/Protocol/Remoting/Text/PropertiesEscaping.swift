@@ -7,7 +7,7 @@ extension PropertiesText {
     /// form of an answer, which nobody reads as properties.
     ///
     /// Of values without backslashes, controls and letters beyond ASCII, both forms are the same.
-    public func escaped() -> [UInt8] {
+    package func escaped() -> [UInt8] {
         var output = ByteWriter()
         for entry in entries.sorted(by: { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }) {
             output.append(escaped: entry.key, isKey: true)

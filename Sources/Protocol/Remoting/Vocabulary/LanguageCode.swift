@@ -1,9 +1,9 @@
 /// The language a peer says it is written in (protocol.md 1.6). Nothing depends on it.
-public enum LanguageCode: UInt8, Hashable, Sendable, CaseIterable {
+package enum LanguageCode: UInt8, Hashable, Sendable, CaseIterable {
     case java, cpp, dotnet, python, delphi, erlang, ruby, other, http, go, php, oms, rust, nodeJS
 
     /// The name in JSON headers.
-    public var name: StaticString {
+    package var name: StaticString {
         switch self {
         case .java: "JAVA"
         case .cpp: "CPP"

@@ -17,11 +17,11 @@ import Remoting
 import TerminalText
 
 /// Compares what nodes say, and what they say of each other.
-public enum ClusterComparison {
+package enum ClusterComparison {
     /// All differences, the gravest first.
     ///
     /// - Parameter topics: the compared routes; nil when none were.
-    public static func differences(
+    package static func differences(
         _ readings: [NodeReading], topics: TopicComparison? = nil
     ) -> [ClusterDifference] {
         let diagnosis = Diagnosis(readings)
@@ -46,7 +46,7 @@ public enum ClusterComparison {
     }
 
     /// The differences that the nodes' status shows, without a request for each topic: for screens that ask often.
-    public static func brokerDifferences(_ readings: [NodeReading]) -> [ClusterDifference] {
+    package static func brokerDifferences(_ readings: [NodeReading]) -> [ClusterDifference] {
         brokerDifferences(readings, Diagnosis(readings))
     }
 

@@ -2,9 +2,9 @@ import NodeReport
 import ProblemCatalogue
 
 /// One thing in which nodes of a cluster differ, with what to do about it.
-public struct ClusterDifference: Hashable, Sendable, Encodable {
+package struct ClusterDifference: Hashable, Sendable, Encodable {
     /// Of which kind it is, the gravest first.
-    public enum Kind: String, Hashable, Sendable, Comparable, CaseIterable, Encodable {
+    package enum Kind: String, Hashable, Sendable, Comparable, CaseIterable, Encodable {
         /// `there` does not answer.
         case unreachable
         /// `here` has the broker and `there` lacks it.
@@ -35,13 +35,13 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
         case other
 
         /// Whether the first is the graver one.
-        public static func < (left: Kind, right: Kind) -> Bool { left.rank < right.rank }
+        package static func < (left: Kind, right: Kind) -> Bool { left.rank < right.rank }
 
         private var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
     }
 
     /// Why nodes lack a broker, or receive its heartbeats late.
-    public enum Cause: String, Hashable, Sendable, CaseIterable, Encodable {
+    package enum Cause: String, Hashable, Sendable, CaseIterable, Encodable {
         /// The broker's heartbeats reach other nodes, but not these.
         case noHeartbeats
         /// The nodes have just started, and the broker has not registered with them yet.
@@ -55,14 +55,14 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
     }
 
     /// What makes two findings the same one.
-    public struct Key: Hashable, Sendable, Comparable {
+    package struct Key: Hashable, Sendable, Comparable {
         /// Its kind.
-        public var kind: Kind
+        package var kind: Kind
         /// What it is about.
-        public var subject: String
+        package var subject: String
 
         /// By kind, then by subject.
-        public static func < (left: Key, right: Key) -> Bool {
+        package static func < (left: Key, right: Key) -> Bool {
             (left.kind, left.subject) < (right.kind, right.subject)
         }
 
@@ -77,27 +77,27 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
     }
 
     /// Of which kind it is.
-    public var kind: Kind
+    package var kind: Kind
     /// What it is about: `broker-a:0`, `Orders on broker-a`, `ORDER_TOPIC_CONFIG/Orders`, a node's name.
-    public var subject: String
+    package var subject: String
     /// The broker group it is about; nil when it is about none.
-    public var broker: String?
+    package var broker: String?
     /// Nodes on the one side, which have it; in the order of the cluster.
-    public var here: [String] = []
+    package var here: [String] = []
     /// Nodes on the other side, which lack it or say otherwise; in the order of the cluster.
-    public var there: [String] = []
+    package var there: [String] = []
     /// Since when, in milliseconds; nil when nobody knows.
-    public var sinceMillis: Int64?
+    package var sinceMillis: Int64?
     /// What differs.
-    public var text: String
+    package var text: String
     /// What to do.
-    public var advice: String
+    package var advice: String
     /// The topics it is about, sorted; empty when it is about none.
-    public var topics: [String] = []
+    package var topics: [String] = []
     /// Whether the nodes themselves report it to each other.
-    public var isReportedByNodes = false
+    package var isReportedByNodes = false
     /// The cause of a `missing` or `late` broker; nil for other kinds.
-    public var cause: Cause?
+    package var cause: Cause?
     /// Its entry in the catalogue; nil if `kind` or `cause` selects that.
     var statement: Statement?
     /// Why `broker` takes no sends at the nodes where it is read-only or omitted, if they all give one reason.
@@ -115,7 +115,7 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
     var isMisfit: Bool { broker == nil && [.configuration, .link, .duplicateID].contains(kind) }
 
     /// See `Key`.
-    public var key: Key { Key(kind: kind, subject: subject) }
+    package var key: Key { Key(kind: kind, subject: subject) }
 }
 
 extension ClusterDifference {
@@ -171,54 +171,54 @@ extension ClusterDifference.Cause {
 }
 
 /// What `hearsay diff` has found.
-public struct DifferenceReport: Sendable, Encodable {
+package struct DifferenceReport: Sendable, Encodable {
     /// A node that was asked.
-    public struct Node: Sendable, Encodable, Hashable {
+    package struct Node: Sendable, Encodable, Hashable {
         /// Its name.
-        public var name: String
+        package var name: String
         /// Where it was asked.
-        public var address: String
+        package var address: String
         /// Its software, when known.
-        public var software: String?
+        package var software: String?
         /// Its gossip mode, when it has one.
-        public var mode: String?
+        package var mode: String?
         /// Why it said nothing; nil when it answered.
-        public var error: String?
+        package var error: String?
     }
 
     /// All nodes, in the order of the cluster.
-    public var nodes: [Node]
+    package var nodes: [Node]
     /// Brokers that any node lists.
-    public var comparedBrokers: Int
+    package var comparedBrokers: Int
     /// Topics whose routes were compared.
-    public var comparedTopics: Int
+    package var comparedTopics: Int
     /// What lasted over all readings, the gravest first.
-    public var differences: [ClusterDifference]
+    package var differences: [ClusterDifference]
     /// What is wrong besides, the gravest first.
-    public var findings: [ClusterFinding] = []
+    package var findings: [ClusterFinding] = []
     /// What could not be compared, one sentence each.
-    public var notes: [String]
+    package var notes: [String]
     /// Topics that were asked for by name and that no node knows.
-    public var unknownTopics: [String] = []
+    package var unknownTopics: [String] = []
     /// True if something that was to be compared was not, as `notes` explains; otherwise nil.
-    public var incomplete: Bool?
+    package var incomplete: Bool?
 
     /// `differences`, with those that are alike in one line.
-    public var differenceGroups: [DifferenceGroup] { attribution.differenceGroups }
+    package var differenceGroups: [DifferenceGroup] { attribution.differenceGroups }
     /// `findings`, likewise.
-    public var problemGroups: [ProblemGroup] { attribution.problemGroups }
+    package var problemGroups: [ProblemGroup] { attribution.problemGroups }
 
     var attribution: Attribution { Attribution(findings, differences, showsMisfits: true) }
 
     /// Whether no node answered, so that nothing is known.
-    public var isBlind: Bool { nodes.allSatisfy { $0.error != nil } }
+    package var isBlind: Bool { nodes.allSatisfy { $0.error != nil } }
 
     /// Whether a node's controller does not run. A migration goes on when `diff` passes, so this must fail it.
     var lacksController: Bool { findings.contains { $0.kind == .missingController } }
 
     /// 0 = the nodes agree, 1 = they differ, one does not answer or lacks its controller, a topic is unknown or something was
     /// skipped, 2 = none answers.
-    public var exitStatus: Int32 {
+    package var exitStatus: Int32 {
         isBlind ? 2 : differences.isEmpty && unknownTopics.isEmpty && incomplete == nil && !lacksController ? 0 : 1
     }
 }
@@ -230,7 +230,7 @@ extension DifferenceReport {
     }
 
     /// Writes the stored properties and the groups.
-    public func encode(to encoder: any Encoder) throws {
+    package func encode(to encoder: any Encoder) throws {
         var members = encoder.container(keyedBy: CodingKeys.self)
         let attribution = attribution
         try members.encode(attribution.causes, forKey: .causes)

@@ -2,25 +2,25 @@ import NodeReport
 import ProblemCatalogue
 
 /// One thing that is wrong with a cluster and needs somebody's hands, or nearly so.
-public struct ClusterFinding: Hashable, Sendable, Encodable {
+package struct ClusterFinding: Hashable, Sendable, Encodable {
     /// The general problem.
     package var kind: Problem
     /// That of its problem, unless the circumstances lower it.
     package var level: Problem.Level { didSet { severity = level.severity } }
     package private(set) var severity: Problem.Level
     /// What it is about: a node's name, `broker-a`, `broker-a:1`.
-    public var subject: String
+    package var subject: String
     /// Since when, in milliseconds; nil when nobody knows.
-    public var sinceMillis: Int64?
+    package var sinceMillis: Int64?
     /// What is wrong, as a sentence without a full stop.
-    public var text: String
+    package var text: String
     /// What to do.
-    public var advice: String
+    package var advice: String
     /// Cluster of the broker it is about; nil for nodes.
-    public var cluster: String?
+    package var cluster: String?
     /// The list behind the text: the brokers without an outer address, the broker groups whose ids have changed or that an
     /// ordered topic lacks, the two nodes without a gossip connection, or the topics that clients cannot use. Otherwise nil.
-    public var members: [String]?
+    package var members: [String]?
 
     /// The index of its cause in `causes`; nil if it has none.
     package var explainedBy: Int?

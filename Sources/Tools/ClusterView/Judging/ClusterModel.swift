@@ -4,24 +4,24 @@ import ProblemCatalogue
 import TerminalText
 
 /// What is known of a whole cluster at one moment, put together from each node's own answer.
-public struct ClusterModel: Sendable {
+package struct ClusterModel: Sendable {
     /// One node as seen from here.
-    public struct Node: Sendable {
+    package struct Node: Sendable {
         /// Its latest answers.
-        public var reading: NodeReading
+        package var reading: NodeReading
         /// Registrations (heartbeats included) per second over the last heartbeat period.
-        public var registrationsPerSecond = 0.0
+        package var registrationsPerSecond = 0.0
         /// Route lookups per second over the last heartbeat period.
-        public var lookupsPerSecond = 0.0
+        package var lookupsPerSecond = 0.0
         /// The groups that take no sends through it, without those that the diagnosis refutes.
         package var obstacles: [GroupObstacle] = []
         /// The groups to which its routes lead sends that fail, sorted.
         package var groupsWithFailingSends: [String] = []
 
         /// Its name in cluster.yaml.
-        public var name: String { reading.name }
+        package var name: String { reading.name }
         /// Where it was asked.
-        public var address: Address { reading.address }
+        package var address: Address { reading.address }
         /// Its latest status; nil while it does not answer.
         package var status: NodeStatus? {
             get { reading.status }
@@ -33,26 +33,26 @@ public struct ClusterModel: Sendable {
             set { reading.gossip = newValue }
         }
         /// Why there is no answer.
-        public var error: String? {
+        package var error: String? {
             get { reading.error }
             set { reading.error = newValue }
         }
     }
 
     /// One broker across all nodes.
-    public struct BrokerRow: Hashable, Sendable {
+    package struct BrokerRow: Hashable, Sendable {
         /// Cluster of the broker.
-        public var cluster: String
+        package var cluster: String
         /// Its group's name.
-        public var name: String
+        package var name: String
         /// 0 = master.
-        public var id: Int64
+        package var id: Int64
         /// Where clients reach it.
-        public var address: String
+        package var address: String
         /// Topics of its last registration, the largest count any node tells; nil when none does.
-        public var topics: Int?
+        package var topics: Int?
         /// What each node knows of it, in the order of `nodes`.
-        public var sights: [ReplicaSight]
+        package var sights: [ReplicaSight]
         /// By index in `sights`, the age in milliseconds above which that node counts it as late.
         package var lateAfter: [Int: Int64] = [:]
 
@@ -60,13 +60,13 @@ public struct ClusterModel: Sendable {
     }
 
     /// Something that happened, from a node or seen from here.
-    public struct Event: Hashable, Sendable {
+    package struct Event: Hashable, Sendable {
         /// When, by the wall clock of who tells it.
-        public var time: WallTime
+        package var time: WallTime
         /// What happened, for people.
-        public var text: String
+        package var text: String
         /// `14:03:22 text`, in UTC.
-        public var line: String
+        package var line: String
         /// The same in the form that `ClusterModel.eventGroups` merges.
         var records: [ClusterHistory.Event]
 
@@ -85,17 +85,17 @@ public struct ClusterModel: Sendable {
     }
 
     /// The cluster's label.
-    public var cluster: String
+    package var cluster: String
     /// All nodes, in configured order.
-    public var nodes: [Node]
+    package var nodes: [Node]
     /// What the nodes differ in, the gravest first.
-    public var differences: [ClusterDifference] = []
+    package var differences: [ClusterDifference] = []
     /// Nodes of which one says that the other heard something else.
-    public internal(set) var disagreements: Set<NodePair> = []
+    package internal(set) var disagreements: Set<NodePair> = []
     /// What is wrong, the gravest first.
-    public internal(set) var findings: [ClusterFinding] = []
+    package internal(set) var findings: [ClusterFinding] = []
     /// The latest events, oldest first, at most `eventLimit`.
-    public private(set) var events: [Event] = []
+    package private(set) var events: [Event] = []
 
     /// Events kept for the screen.
     static let eventLimit = 200
@@ -152,13 +152,13 @@ public struct ClusterModel: Sendable {
     }
 
     /// What has happened since polling began, one line per cause, the oldest first. Each call merges up to 2,000 events.
-    public var eventGroups: [EventGroup] {
+    package var eventGroups: [EventGroup] {
         var grouper = EventGrouper(nodes: nodes.map(\.name))
         return grouper.lines(for: records)
     }
 
     /// A cluster of which nothing is known yet.
-    public init(cluster: String, nodes: [(name: String, address: Address)]) {
+    package init(cluster: String, nodes: [(name: String, address: Address)]) {
         self.cluster = cluster
         self.nodes = nodes.map {
             Node(reading: NodeReading(name: $0.name, address: $0.address, error: "not asked yet"))
@@ -166,7 +166,7 @@ public struct ClusterModel: Sendable {
     }
 
     /// A cluster as it was read once, or twice: then only what differed both times does.
-    public init(cluster: String, readings: [NodeReading], after earlier: ClusterModel? = nil) {
+    package init(cluster: String, readings: [NodeReading], after earlier: ClusterModel? = nil) {
         self.cluster = cluster
         nodes = readings.map { Node(reading: $0) }
         let diagnosis = Diagnosis(readings)
@@ -209,7 +209,7 @@ public struct ClusterModel: Sendable {
     }
 
     /// Appends events in the order of their times.
-    public mutating func add(_ new: [Event]) {
+    package mutating func add(_ new: [Event]) {
         events = (events + new).enumerated()
             .sorted { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }.map(\.element)
             .suffix(Self.eventLimit)
@@ -229,7 +229,7 @@ public struct ClusterModel: Sendable {
 
     /// All brokers that any node lists, sorted by cluster, name, id and address. If nodes have different addresses for one id, each
     /// address has its row.
-    public var brokers: [BrokerRow] {
+    package var brokers: [BrokerRow] {
         let absent: [ReplicaSight] = nodes.map { $0.reading.isUp ? .missing : .unknown }
         var rows: [BrokerRow: BrokerRow] = [:]
         for (index, node) in nodes.enumerated() {
@@ -254,12 +254,12 @@ public struct ClusterModel: Sendable {
 func timeOfDay(_ milliseconds: Int64) -> String { WallTime(milliseconds: milliseconds).utcText("%T") }
 
 /// Two nodes, whichever is named first.
-public struct NodePair: Hashable, Sendable {
+package struct NodePair: Hashable, Sendable {
     /// The one whose name comes first.
-    public var first: String
+    package var first: String
     /// The other one.
-    public var second: String
+    package var second: String
 
     /// Puts the two in order.
-    public init(_ one: String, _ other: String) { (first, second) = one < other ? (one, other) : (other, one) }
+    package init(_ one: String, _ other: String) { (first, second) = one < other ? (one, other) : (other, one) }
 }

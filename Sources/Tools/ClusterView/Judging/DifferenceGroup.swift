@@ -2,25 +2,25 @@ import NodeReport
 import ProblemCatalogue
 
 /// Differences that have one cause, as one line: "ns-2 receives no heartbeats from 60 brokers".
-public struct DifferenceGroup: Hashable, Sendable, Encodable {
+package struct DifferenceGroup: Hashable, Sendable, Encodable {
     /// The most severe kind among the differences. `late` and `missing` brokers with the same cause share a line.
-    public var kind: ClusterDifference.Kind
+    package var kind: ClusterDifference.Kind
     /// Why the nodes in `there` lack the brokers; nil unless `kind` is `late` or `missing`.
-    public var cause: ClusterDifference.Cause?
+    package var cause: ClusterDifference.Cause?
     /// What the line is about (`broker-a:0`, `Orders on broker-a`); nil if it is about several `members`.
-    public var subject: String?
+    package var subject: String?
     /// The nodes that have the members.
-    public var here: [String]
+    package var here: [String]
     /// The affected nodes: those that lack the members, or that have other values.
-    public var there: [String]
+    package var there: [String]
     /// The age of the oldest difference in milliseconds; nil if it is not known.
-    public var sinceMillis: Int64?
+    package var sinceMillis: Int64?
     /// What differs, as a sentence without a full stop.
-    public var headline: String
+    package var headline: String
     /// What to do.
-    public var advice: String
+    package var advice: String
     /// The list behind the line, never empty: the subjects of the differences.
-    public var members: [String]
+    package var members: [String]
     /// The line's entry in the catalogue, with its parameters.
     package var statement: Statement
     package var level: Problem.Level
@@ -47,7 +47,7 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
     }
 
     /// Groups differences by cause and affected nodes. Those that harm clients most come first.
-    public static func all(_ differences: [ClusterDifference]) -> [DifferenceGroup] {
+    package static func all(_ differences: [ClusterDifference]) -> [DifferenceGroup] {
         partition(differences).map(DifferenceGroup.init).sorted { $0.statement.problem < $1.statement.problem }
     }
 

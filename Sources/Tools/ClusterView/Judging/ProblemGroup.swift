@@ -1,24 +1,24 @@
 import ProblemCatalogue
 
 /// Findings of one kind, as one line: "20 broker groups have no master".
-public struct ProblemGroup: Hashable, Sendable, Encodable {
+package struct ProblemGroup: Hashable, Sendable, Encodable {
     /// The kind of the findings.
     package var kind: Problem
     package var level: Problem.Level
     package var severity: Problem.Level
     /// The node, broker, view or topic that the line is about; nil if it is about several `members`.
-    public var subject: String?
+    package var subject: String?
     /// The cluster of the broker in `subject`; otherwise nil.
-    public var cluster: String?
+    package var cluster: String?
     /// The age of the oldest finding in milliseconds; nil if it is not known.
-    public var sinceMillis: Int64?
+    package var sinceMillis: Int64?
     /// What is wrong, as a sentence without a full stop.
-    public var headline: String
+    package var headline: String
     /// What to do.
-    public var advice: String
+    package var advice: String
     /// The list behind the line, never empty: the subjects of the findings (`broker-a`, `broker-a:1`, `topic Orders`), or the
     /// `members` of a single finding that has some. For `noBrokers` it can be the brokers that do not reach the node.
-    public var members: [String]
+    package var members: [String]
     /// The headline's entry in the catalogue, with its parameters.
     package var statement: Statement
     /// The index of its cause in `causes`; nil if it has none.
@@ -41,7 +41,7 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
     }
 
     /// Groups the findings about brokers and topics that have the same advice and the same cause, and keeps their order.
-    public static func all(_ findings: [ClusterFinding]) -> [ProblemGroup] {
+    package static func all(_ findings: [ClusterFinding]) -> [ProblemGroup] {
         grouped(findings) { finding -> Key? in
             if finding.problem.several == nil { return nil }
             let nodes =

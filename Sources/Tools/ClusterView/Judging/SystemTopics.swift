@@ -1,7 +1,7 @@
 import NodeReport
 
 /// Tells the topics that RocketMQ makes for itself from those of its users (protocol.md 6.8).
-public struct SystemTopics: Sendable {
+package struct SystemTopics: Sendable {
     /// A cluster proxy creates it on every master, with the request that creates a user's topic.
     private static let ofProxies = "DefaultHeartBeatSyncerTopic"
 
@@ -9,14 +9,14 @@ public struct SystemTopics: Sendable {
     private let own: Set<String>
 
     /// - Parameter model: whose brokers' names count; nil for none.
-    public init(of model: ClusterModel?) {
+    package init(of model: ClusterModel?) {
         own = (model?.brokers ?? []).reduce(into: []) {
             $0.formUnion([$1.cluster, $1.name, "\($1.cluster)_REPLY_TOPIC"])
         }
     }
 
     /// Whether nobody but RocketMQ itself uses it.
-    public func contains(_ topic: String) -> Bool {
+    package func contains(_ topic: String) -> Bool {
         Array(topic.utf8).withUnsafeBytes(SystemTopicNames.contains) || own.contains(topic) || topic == Self.ofProxies
     }
 }

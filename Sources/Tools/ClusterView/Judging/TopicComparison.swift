@@ -12,33 +12,33 @@ enum TopicAnswer: Hashable, Sendable {
 }
 
 /// What clients are told of a topic's queues on one broker group.
-public struct QueueShape: Hashable, Sendable {
+package struct QueueShape: Hashable, Sendable {
     var read: Int32
     var write: Int32
     var perm: Int32
     var sysFlag: Int32
 
     /// Without the broker's name.
-    public init(_ data: QueueData) {
+    package init(_ data: QueueData) {
         (read, write, perm, sysFlag) = (data.readQueueNums, data.writeQueueNums, data.perm, data.topicSysFlag)
     }
 
     /// `rw-`.
-    public var permText: String {
+    package var permText: String {
         let letters = [(PermissionBits.read, "r"), (PermissionBits.write, "w"), (PermissionBits.inherit, "x")]
         return letters.map { perm & $0.0 != 0 ? $0.1 : "-" }.joined()
     }
 
     /// `4 read and 4 write queues`, and the topic's flag when it has one.
-    public var sizeText: String {
+    package var sizeText: String {
         "\(read) read and \(write) write queues" + (sysFlag == 0 ? "" : ", flag \(sysFlag)")
     }
 
     /// Whether producers may send.
-    public var isWritable: Bool { perm & PermissionBits.write != 0 }
+    package var isWritable: Bool { perm & PermissionBits.write != 0 }
 
     /// Whether only the permissions may differ.
-    public func isSameSize(as other: QueueShape) -> Bool {
+    package func isSameSize(as other: QueueShape) -> Bool {
         (read, write, sysFlag) == (other.read, other.write, other.sysFlag)
     }
 
@@ -53,7 +53,7 @@ public struct QueueShape: Hashable, Sendable {
 ///
 /// A broker group that a node does not list at all is one difference of its own (`missing`), not one per topic: such a
 /// node has no say about that group's topics.
-public struct TopicComparison: Sendable {
+package struct TopicComparison: Sendable {
     /// What the nodes say of a topic on one broker group; nil where a node has no say.
     private enum Voice: Hashable, Sendable {
         case noSay
@@ -72,7 +72,7 @@ public struct TopicComparison: Sendable {
     }
 
     /// Topics compared so far.
-    public private(set) var count = 0
+    package private(set) var count = 0
     /// Topics that differ, in the order they were found.
     private(set) var differing: [String] = []
     /// Topics of which every node that answered has no route.

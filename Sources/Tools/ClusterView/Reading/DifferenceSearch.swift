@@ -3,7 +3,7 @@ import NodeReport
 import Platform
 
 /// Which topics' routes `hearsay diff` compares.
-public enum TopicSelection: Hashable, Sendable {
+package enum TopicSelection: Hashable, Sendable {
     /// None.
     case none
     /// All that any node lists, at most so many.
@@ -13,7 +13,7 @@ public enum TopicSelection: Hashable, Sendable {
 }
 
 /// Reads a cluster, and what differs once and again, until only lasting differences are left.
-public final class DifferenceSearch {
+package final class DifferenceSearch {
     /// How often what differs is read again before it is reported.
     static let confirmations = 2
 
@@ -47,7 +47,7 @@ public final class DifferenceSearch {
     }
 
     /// Reads for the first time, at once.
-    public func start() { read() }
+    package func start() { read() }
 
     private func read() {
         reader.read(NodeReader.listRequests) { [self] readings in
@@ -134,7 +134,7 @@ public final class DifferenceSearch {
 }
 
 /// A sentence for each topic that was asked for and that nobody knows, with the name that was probably meant.
-public func unknownTopicNotes(_ topics: [String], known: Set<String>) -> [String] {
+package func unknownTopicNotes(_ topics: [String], known: Set<String>) -> [String] {
     // More would take seconds to look through.
     let candidates = topics.isEmpty || known.count > 100_000 ? [] : known.sorted()
     return topics.map { topic in

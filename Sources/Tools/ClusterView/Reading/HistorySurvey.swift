@@ -3,7 +3,7 @@ import NodeReport
 import Remoting
 
 /// Asks every node for its history, page by page.
-public final class HistorySurvey {
+package final class HistorySurvey {
     /// Events taken from one node in one round; the oldest come first.
     static let eventLimit = 100_000
 
@@ -27,7 +27,7 @@ public final class HistorySurvey {
     }
 
     /// Asks for the events that earlier calls have not returned, and calls back once.
-    public func next(completion: @escaping (ClusterHistory) -> Void) {
+    package func next(completion: @escaping (ClusterHistory) -> Void) {
         let finish: ([String?]) -> Void = { [self] problems in
             let names = client.nodes.map(\.name)
             var history = ClusterHistory(

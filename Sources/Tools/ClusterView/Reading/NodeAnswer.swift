@@ -30,18 +30,18 @@ extension CallResult {
 }
 
 /// One node's answer to one of Hearsay's own requests, read as JSON.
-public struct NodeAnswer<Content: Decodable & Sendable>: Sendable {
+package struct NodeAnswer<Content: Decodable & Sendable>: Sendable {
     /// What the node is called.
-    public var node: String
+    package var node: String
     /// nil if there is a `problem`.
-    public var content: Content?
+    package var content: Content?
     /// Why there is no content.
-    public var problem: String?
+    package var problem: String?
     /// Whether the node answered at all.
-    public var isAnswered = true
+    package var isAnswered = true
 
     /// Reads what a call returned.
-    public init(_ node: String, _ result: Result<RemotingCommand, RemotingCallError>) {
+    package init(_ node: String, _ result: Result<RemotingCommand, RemotingCallError>) {
         self.init(node, result) { $0.document(Content.self) }
     }
 

@@ -4,17 +4,17 @@ import ProblemCatalogue
 import Remoting
 
 /// One node's answers at one moment.
-public struct NodeReading: Sendable {
+package struct NodeReading: Sendable {
     /// A broker replica in a node's tables.
-    public struct Replica: Hashable, Sendable {
+    package struct Replica: Hashable, Sendable {
         /// The cluster it is listed under.
-        public var cluster: String
+        package var cluster: String
         /// Where clients reach it.
-        public var address: String
+        package var address: String
         /// Topics of its last registration; nil when the node does not say.
-        public var topics: Int?
+        package var topics: Int?
         /// What the node knows of it.
-        public var sight: ReplicaSight
+        package var sight: ReplicaSight
         /// The age in milliseconds above which the node counts it as late; nil unless it is first-hand.
         var lateAfter: Int64?
 
@@ -24,27 +24,27 @@ public struct NodeReading: Sendable {
     }
 
     /// What the node is called.
-    public var name: String
+    package var name: String
     /// Where it was asked.
-    public var address: Address
+    package var address: Address
     /// When its answers arrived; nil before the first reading.
     package var answeredAt: Instant?
     /// Why it said nothing; nil when it answered.
-    public var error: String?
+    package var error: String?
     /// Whether it took the connection and then did not answer in time.
-    public var isHung = false
+    package var isHung = false
     /// Whether its host has refused the connection, so that nothing listens at its port.
     var isPortClosed = false
     /// How `error` is reported if the node is not hung: `nodeDown`, or one of its cases.
     var failure = Problem.nodeDown
     /// Program and version, as far as known.
-    public var software: String?
+    package var software: String?
     /// Its status; nil when it does not answer, and from NameServers that are not Hearsay's.
     package var status: NodeStatus?
     /// What it tells of its peers; nil when it does not.
     package var gossip: GossipReport?
     /// Its broker groups by name (GET_BROKER_CLUSTER_INFO); nil when it was not asked.
-    public var groups: [String: BrokerData]? {
+    package var groups: [String: BrokerData]? {
         didSet { clusters = groups?.compactMapValues { $0.brokerAddrs.isEmpty ? nil : $0.cluster } ?? [:] }
     }
     /// The cluster of each group, as of the last reading that had `groups`.
@@ -52,25 +52,25 @@ public struct NodeReading: Sendable {
     /// Whether it has refused the request for its status as unknown.
     var isApache = false
     /// Its topics; nil when it was not asked or refuses.
-    public var topics: Set<String>?
+    package var topics: Set<String>?
     /// Its ORDER_TOPIC_CONFIG; nil when it was not asked or refuses.
-    public var orderTopics: [String: String]?
+    package var orderTopics: [String: String]?
     /// All its key-values by namespace; nil if they were not requested, or if the node cannot list them.
-    public var keyValues: [String: [String: String]]?
+    package var keyValues: [String: [String: String]]?
     /// The route of the topic that was asked for; nil when it has none.
-    public var route: TopicRouteData?
+    package var route: TopicRouteData?
     /// What it refuses to say, one clause each.
-    public var notes: [String] = []
+    package var notes: [String] = []
 
     /// A node of which nothing is known yet.
-    public init(name: String, address: Address, error: String? = nil) {
+    package init(name: String, address: Address, error: String? = nil) {
         self.name = name
         self.address = address
         self.error = error
     }
 
     /// Whether it answered.
-    public var isUp: Bool { error == nil }
+    package var isUp: Bool { error == nil }
 
     /// Whether it runs, and has rejected the requests or closed the connection.
     package var isRefusing: Bool { !isHung && failure != .nodeDown }
@@ -85,10 +85,10 @@ public struct NodeReading: Sendable {
     var place: String { name == address.description ? name : "\(name) (\(address))" }
 
     /// The number of topics that it has routes for; nil if it does not report it.
-    public var topicCount: Int? { status.map { $0.servedTopics ?? $0.totals.topics } }
+    package var topicCount: Int? { status.map { $0.servedTopics ?? $0.totals.topics } }
 
     /// All replicas in its tables.
-    public var replicas: [ReplicaKey: Replica] {
+    package var replicas: [ReplicaKey: Replica] {
         guard isUp else { return [:] }
         var replicas: [ReplicaKey: Replica] = [:]
         for (name, group) in groups ?? [:] {
@@ -188,7 +188,7 @@ extension [NodeReading] {
 }
 
 /// The software of a NameServer that only says its protocol version (protocol.md 1.7): `RocketMQ 5.3.3`.
-public func softwareName(version: Int32, language: UInt8) -> String {
+package func softwareName(version: Int32, language: UInt8) -> String {
     let languageName = LanguageCode(rawValue: language) ?? .other
     let suffix = languageName == .java ? "" : " (\(languageName.name))"
     return "RocketMQ" + (releaseName(version: version).map { " \($0)" } ?? "") + suffix

@@ -1,27 +1,27 @@
 /// A broker replica as nodes tell them apart: group and id.
-public struct ReplicaKey: Hashable, Comparable, Sendable, CustomStringConvertible {
+package struct ReplicaKey: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The group.
-    public var name: String
+    package var name: String
     /// 0 = master.
-    public var id: Int64
+    package var id: Int64
 
     /// Puts the two together.
-    public init(name: String, id: Int64) {
+    package init(name: String, id: Int64) {
         self.name = name
         self.id = id
     }
 
     /// By name, then by id.
-    public static func < (left: ReplicaKey, right: ReplicaKey) -> Bool {
+    package static func < (left: ReplicaKey, right: ReplicaKey) -> Bool {
         (left.name, left.id) < (right.name, right.id)
     }
 
     /// `broker-a:0`.
-    public var description: String { "\(name):\(id)" }
+    package var description: String { "\(name):\(id)" }
 }
 
 /// What one node knows of a broker replica. Times are ages in milliseconds.
-public enum ReplicaSight: Hashable, Sendable {
+package enum ReplicaSight: Hashable, Sendable {
     /// The node does not answer.
     case unknown
     /// The node answers and does not list the broker.
@@ -38,7 +38,7 @@ public enum ReplicaSight: Hashable, Sendable {
     case learned(milliseconds: Int64?, origin: String?, isProvisional: Bool)
 
     /// Whether clients of the node are sent to the broker; nil when nobody can say.
-    public var isServed: Bool? {
+    package var isServed: Bool? {
         switch self {
         case .unknown: nil
         case .missing, .aside: false

@@ -4,72 +4,72 @@ import Remoting
 import TerminalText
 
 /// Why each node sends clients to a broker, or does not.
-public struct BrokerExplanation: Sendable, Encodable {
+package struct BrokerExplanation: Sendable, Encodable {
     /// What a peer told a node of the broker.
-    public struct Evidence: Sendable, Hashable, Encodable {
+    package struct Evidence: Sendable, Hashable, Encodable {
         /// The peer.
-        public var peer: String
+        package var peer: String
         /// How long ago the peer heard it, at the most.
-        public var ageMillis: Int64?
+        package var ageMillis: Int64?
     }
 
     /// One node's reasons.
-    public struct Opinion: Sendable, Hashable, Encodable {
+    package struct Opinion: Sendable, Hashable, Encodable {
         /// The node.
-        public var node: String
+        package var node: String
         /// Where it was asked.
-        public var nodeAddress: String
+        package var nodeAddress: String
         /// Whether it sends clients to the broker; nil when it does not answer.
-        public var serves: Bool?
+        package var serves: Bool?
         /// `firstHand`, `protected`, `aside`, `learned`, `listed` (by a NameServer that tells no reasons), `missing` or `unknown`.
-        public var source: String
+        package var source: String
         /// Where the node sends clients; nil when it does not.
-        public var address: String?
+        package var address: String?
         /// Since the node itself heard the broker; of a learned one, since its origin did.
-        public var ageMillis: Int64?
+        package var ageMillis: Int64?
         /// Silence after which the node drops it.
-        public var timeoutMillis: Int64?
+        package var timeoutMillis: Int64?
         /// How much longer it is kept because peers hear it.
-        public var heldMillis: Int64?
+        package var heldMillis: Int64?
         /// Whom the node learned it from.
-        public var origin: String?
+        package var origin: String?
         /// What peers told the node.
-        public var evidence: [Evidence] = []
+        package var evidence: [Evidence] = []
         /// Where the brokers are that claim this name and id, when the node hears several.
-        public var claimants: [String]?
+        package var claimants: [String]?
         /// `drained` or `wiped` if that has taken its write permission; otherwise nil.
-        public var readOnly: String?
+        package var readOnly: String?
         /// The `SendObstacle` of its group; nil if that takes sends, or the node gives no reason.
-        public var obstacle: String?
+        package var obstacle: String?
         /// All of it in words.
-        public var why: String
+        package var why: String
     }
 
     /// One replica, as all nodes see it.
-    public struct Replica: Sendable, Encodable {
+    package struct Replica: Sendable, Encodable {
         /// Its group.
-        public var name: String
+        package var name: String
         /// 0 = master.
-        public var id: Int64
+        package var id: Int64
         /// Its cluster, as the first node that lists it says.
-        public var cluster: String?
+        package var cluster: String?
         /// Where clients reach it, as the first node that lists it says.
-        public var address: String?
+        package var address: String?
         /// In the order of the cluster.
-        public var nodes: [Opinion]
+        package var nodes: [Opinion]
     }
 
     /// What was asked for: `broker-a`, `broker-a:0`.
-    public var broker: String
+    package var broker: String
     /// All replicas that some node lists or remembers, by id.
-    public var replicas: [Replica]
+    package var replicas: [Replica]
     /// Those of `hearsay status` that are about these replicas or their links; nil if there are none.
     package var causes: [ClusterCause]?
     /// Why nothing is known: every node that does not answer.
-    public var errors: [String: String]
+    package var errors: [String: String]
 
     /// 0 = every node serves all replicas, 1 = some does not, 2 = none serves any.
-    public var exitStatus: Int32 {
+    package var exitStatus: Int32 {
         let opinions = replicas.flatMap(\.nodes)
         if !opinions.contains(where: { $0.serves == true }) { return 2 }
         return opinions.allSatisfy { $0.serves == true } ? 0 : 1
@@ -80,7 +80,7 @@ public struct BrokerExplanation: Sendable, Encodable {
     /// - Parameters:
     ///   - broker: a group, or `group:id`.
     ///   - readings: with the route of the topic that is called as the group is, if wanted.
-    public init(_ broker: String, _ readings: [NodeReading]) {
+    package init(_ broker: String, _ readings: [NodeReading]) {
         let (group, wanted) = Self.parse(broker, readings)
         self.broker = broker
         errors = Dictionary(
@@ -107,7 +107,7 @@ public struct BrokerExplanation: Sendable, Encodable {
     }
 
     /// The topic that every broker of RocketMQ registers under its own name: its route shows what clients are told.
-    public static func ownTopic(_ broker: String) -> String { split(broker).group }
+    package static func ownTopic(_ broker: String) -> String { split(broker).group }
 
     /// A group may have a colon in its name; then the whole is meant, if any node lists it.
     private static func parse(_ broker: String, _ readings: [NodeReading]) -> (String, Int64?) {
@@ -260,7 +260,7 @@ public struct BrokerExplanation: Sendable, Encodable {
 
 extension BrokerExplanation {
     /// For people: one block per replica, one line per node.
-    public func lines(colour: Bool) -> [String] {
+    package func lines(colour: Bool) -> [String] {
         let palette = Palette(isOn: colour)
         var lines: [String] = []
         for replica in replicas {

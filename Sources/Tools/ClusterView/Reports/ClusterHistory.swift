@@ -2,47 +2,47 @@ import NodeReport
 import ProblemCatalogue
 
 /// What happened in a cluster, as its nodes remember it.
-public struct ClusterHistory: Sendable, Encodable {
+package struct ClusterHistory: Sendable, Encodable {
     /// Something that one node or several noticed.
-    public struct Event: Sendable, Encodable, Hashable {
+    package struct Event: Sendable, Encodable, Hashable {
         /// Milliseconds since 1970-01-01 UTC, by the clock of the first of them.
-        public var wallMillis: Int64
+        package var wallMillis: Int64
         /// Who noticed, in the order of the cluster.
-        public var nodes: [String]
+        package var nodes: [String]
         /// Of which kind it is.
         package var kind: EventKind
         /// Group of the broker it is about; nil when it is about none.
-        public var broker: String?
+        package var broker: String?
         /// Replica id of that broker.
-        public var id: Int64?
+        package var id: Int64?
         /// One line for people.
-        public var text: String
+        package var text: String
         /// The kind of problem or of divergence that began or ended; nil for other events, and in stored events that lack it.
         package var cause: EventCause?
         /// The peer, view or topic that it is about; otherwise nil, and in stored events that lack it.
-        public var subject: String?
+        package var subject: String?
         /// The names and numbers in `text`; nil in stored events that lack it.
         package var parameters: [String: String]?
     }
 
     /// The oldest first.
-    public var events: [Event]
+    package var events: [Event]
     /// Nodes that told nothing, and why.
-    public var silent: [String: String]
+    package var silent: [String: String]
     /// Nodes that were asked.
-    public var nodeCount: Int
+    package var nodeCount: Int
 
     /// `events`, one line per cause, the oldest first.
-    public var groups: [EventGroup] {
+    package var groups: [EventGroup] {
         var grouper = EventGrouper(nodes: nodeNames)
         return grouper.lines(for: namedEvents)
     }
 
     /// The names of the nodes in the order of the cluster. A node that was given by its address has the name that it reports.
-    public var nodeNames: [String] { order.map { ownNames[$0] ?? $0 } }
+    package var nodeNames: [String] { order.map { ownNames[$0] ?? $0 } }
 
     /// `events`, with the nodes called as in `nodeNames`, which is how their peers call them.
-    public var namedEvents: [Event] {
+    package var namedEvents: [Event] {
         events.map { event in
             var event = event
             event.nodes = event.nodes.map { ownNames[$0] ?? $0 }
@@ -55,13 +55,13 @@ public struct ClusterHistory: Sendable, Encodable {
     var ownNames: [String: String] = [:]
 
     /// Whether no node returned its events.
-    public var isBlind: Bool { silent.count == nodeCount }
+    package var isBlind: Bool { silent.count == nodeCount }
 
     /// Whether a node has this name or was asked at this address.
-    public func hasNode(_ node: String) -> Bool { order.contains(node) || nodeNames.contains(node) }
+    package func hasNode(_ node: String) -> Bool { order.contains(node) || nodeNames.contains(node) }
 
     /// Keeps only the events that this node recorded, and those that its peers recorded about it.
-    public mutating func keep(node: String) {
+    package mutating func keep(node: String) {
         let asked = ownNames.first { $0.value == node }?.key ?? node
         let name = ownNames[asked] ?? asked
         events = events.compactMap { event in
@@ -76,7 +76,7 @@ public struct ClusterHistory: Sendable, Encodable {
     }
 
     /// Keeps only the events about a broker group, or about one broker given as `name:id`.
-    public mutating func keep(broker: String) {
+    package mutating func keep(broker: String) {
         events.removeAll { $0.broker == nil || $0.broker != broker && $0.member != broker }
     }
 
@@ -126,7 +126,7 @@ extension ClusterHistory {
     }
 
     /// Writes the stored properties and `groups`.
-    public func encode(to encoder: any Encoder) throws {
+    package func encode(to encoder: any Encoder) throws {
         var members = encoder.container(keyedBy: CodingKeys.self)
         try members.encode(events, forKey: .events)
         try members.encode(groups, forKey: .groups)

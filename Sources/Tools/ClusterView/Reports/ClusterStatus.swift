@@ -3,119 +3,119 @@ import NodeReport
 import ProblemCatalogue
 
 /// A whole cluster at one moment, for `hearsay status`.
-public struct ClusterStatus: Sendable, Encodable {
+package struct ClusterStatus: Sendable, Encodable {
     /// One node.
-    public struct Node: Sendable, Encodable {
+    package struct Node: Sendable, Encodable {
         /// Its name.
-        public var name: String
+        package var name: String
         /// Where it was asked.
-        public var address: String
+        package var address: String
         /// Whether it answered.
-        public var isUp: Bool
+        package var isUp: Bool
         /// Why it did not.
-        public var error: String?
+        package var error: String?
         /// Whether it took the connection all the same.
-        public var isHung = false
+        package var isHung = false
         /// Its program and version.
-        public var software: String?
+        package var software: String?
         /// The commit that the program was built from.
-        public var commit: String?
+        package var commit: String?
         /// `off`, `observe`, `protect` or `replicate`; nil when it has no gossip layer.
-        public var mode: String?
+        package var mode: String?
         /// `warming`, `ready`, `unready`, …; nil for a ready node without gossip.
         package var state: NodePhase?
         /// Since its start.
-        public var uptimeMillis: Int64?
+        package var uptimeMillis: Int64?
         /// Brokers it sends clients to.
-        public var brokers: Int?
+        package var brokers: Int?
         /// Topics it has routes for; nil when it does not say.
-        public var topics: Int?
+        package var topics: Int?
         /// Nodes it differs from; nil when it does not answer.
-        public var differsFrom: [String]?
+        package var differsFrom: [String]?
         /// How its peers are, as it sees them.
-        public var peers: [Peer] = []
+        package var peers: [Peer] = []
         /// The ids of its gossip keys, first the one that it dials with.
         var gossipKeys: [String]?
     }
 
     /// One peer of a node.
-    public struct Peer: Sendable, Encodable {
+    package struct Peer: Sendable, Encodable {
         /// Its name.
-        public var name: String
+        package var name: String
         /// Whether a session is up.
-        public var isConnected: Bool
+        package var isConnected: Bool
         /// Its mode.
-        public var mode: String?
+        package var mode: String?
         /// Its state.
         package var state: NodePhase?
         /// Of the last exchange.
-        public var roundTripMicros: Int64?
+        package var roundTripMicros: Int64?
         /// Since the last exchange.
-        public var lastExchangeMillis: Int64?
+        package var lastExchangeMillis: Int64?
         /// Whether both heard the same.
-        public var agrees: Bool?
+        package var agrees: Bool?
         /// What is wrong with it.
-        public var problem: String?
+        package var problem: String?
     }
 
     /// What one node knows of a broker.
-    public struct Sight: Sendable, Encodable {
+    package struct Sight: Sendable, Encodable {
         /// `heard`, `protected`, `aside`, `learned`, `listed`, `missing` or `unknown`.
-        public var kind: String
+        package var kind: String
         /// Since it was heard by the node; of a learned one, by its origin.
-        public var ageMillis: Int64?
+        package var ageMillis: Int64?
         /// Silence after which it is dropped.
-        public var timeoutMillis: Int64?
+        package var timeoutMillis: Int64?
         /// Whether it has been silent for longer than brokers normally are.
-        public var isLate: Bool?
+        package var isLate: Bool?
         /// Whom it was learned from.
-        public var origin: String?
+        package var origin: String?
         /// `probed`, or why the node cannot probe it.
         package var probe: ProbeState?
     }
 
     /// One broker across all nodes.
-    public struct Broker: Sendable, Encodable {
+    package struct Broker: Sendable, Encodable {
         /// Cluster of the broker.
-        public var cluster: String
+        package var cluster: String
         /// Its group.
-        public var name: String
+        package var name: String
         /// 0 = master.
-        public var id: Int64
+        package var id: Int64
         /// Where clients reach it.
-        public var address: String
+        package var address: String
         /// By node name.
-        public var nodes: [String: Sight]
+        package var nodes: [String: Sight]
     }
 
     /// The cluster's label.
-    public var cluster: String
+    package var cluster: String
     /// All nodes, in configured order.
-    public var nodes: [Node]
+    package var nodes: [Node]
     /// All brokers, sorted by cluster, name and id.
-    public var brokers: [Broker]
+    package var brokers: [Broker]
     /// Whether every node answers and none differs.
-    public var isHealthy: Bool
+    package var isHealthy: Bool
 
     /// The broken parts, the gravest first, each with its effects.
     package var causes: [ClusterCause]
     /// What is wrong, the gravest first.
-    public var findings: [ClusterFinding]
+    package var findings: [ClusterFinding]
     /// The findings, with those that are alike in one line.
-    public var problemGroups: [ProblemGroup]
+    package var problemGroups: [ProblemGroup]
     /// What the nodes differ in, likewise.
-    public var differenceGroups: [DifferenceGroup]
+    package var differenceGroups: [DifferenceGroup]
     /// The level of the worst line, or `ok`.
     private var level = ""
     /// The result in one sentence: `OK: ...`, or `NOT OK: ` and the most severe cause.
-    public var verdict = ""
+    package var verdict = ""
     /// The nodes of the cluster that were not asked; nil for none.
     private var leftOut: [String]?
 
     /// 0 = all nodes answer and agree, 1 = some does not, or a problem is critical, 2 = none answers.
-    public var exitStatus: Int32 { max(exitStatus(failingOn: .critical), isHealthy ? 0 : 1) }
+    package var exitStatus: Int32 { max(exitStatus(failingOn: .critical), isHealthy ? 0 : 1) }
     /// As `exitStatus`, but 1 whenever the verdict is `NOT OK`.
-    public var strictExitStatus: Int32 { exitStatus == 0 && !judged.causes.isEmpty ? 1 : exitStatus }
+    package var strictExitStatus: Int32 { exitStatus == 0 && !judged.causes.isEmpty ? 1 : exitStatus }
     /// 1 if a problem has this level or a worse one, 2 if no node answers, and otherwise 0.
     package func exitStatus(failingOn level: Problem.Level) -> Int32 {
         !nodes.contains(where: \.isUp) ? 2 : judged.level.map { $0 >= level } == true ? 1 : 0
@@ -151,7 +151,7 @@ public struct ClusterStatus: Sendable, Encodable {
     }
 
     /// All nodes of a model, with whom each differs and how its peers are.
-    public static func nodes(of model: ClusterModel) -> [Node] {
+    package static func nodes(of model: ClusterModel) -> [Node] {
         let (opponents, starting) = (model.opponents, ClusterModel.servingCopies(model.nodes.map(\.reading)))
         return model.nodes.map { polled in
             var node = node(polled.reading, opponents[polled.name] ?? [])

@@ -6,9 +6,9 @@ import TerminalText
 ///
 /// Get them from `ClusterHistory.groups` for the past, and from `ClusterModel.eventGroups` while polling. A line can grow as more
 /// events arrive, so replace the whole list instead of appending to it.
-public struct EventGroup: Hashable, Sendable, Encodable {
+package struct EventGroup: Hashable, Sendable, Encodable {
     /// Whether the line reports the beginning or the end of a problem.
-    public enum Phase: String, Hashable, Sendable, Encodable {
+    package enum Phase: String, Hashable, Sendable, Encodable {
         /// A problem began.
         case began
         /// A problem ended.
@@ -18,9 +18,9 @@ public struct EventGroup: Hashable, Sendable, Encodable {
     }
 
     /// When the first event happened, in milliseconds since 1970.
-    public var wallMillis: Int64
+    package var wallMillis: Int64
     /// When the last event happened.
-    public var lastWallMillis: Int64
+    package var lastWallMillis: Int64
     /// What happened. Newer nodes may add kinds, so show `headline` for an unknown one.
     ///
     /// - `heartbeatsStopped`, `heartbeatsResumed`: `nodes` no longer receive heartbeats from `members`, or receive them again.
@@ -35,15 +35,15 @@ public struct EventGroup: Hashable, Sendable, Encodable {
     /// are known to receive the heartbeats of all members. Otherwise nil.
     package var cause: EventCause?
     /// Whether it is bad news, good news or neither.
-    public var phase: Phase
+    package var phase: Phase
     /// The nodes at which it happened, in the order of the cluster. Empty for what only the polling program saw.
-    public var nodes: [String]
+    package var nodes: [String]
     /// The broker (`broker-a:0`), broker group, peer, view or topic that the line is about; nil if it is about several or none.
-    public var subject: String?
+    package var subject: String?
     /// What happened, as a sentence without a full stop. It names `nodes` only for the two heartbeat kinds.
-    public var headline: String
+    package var headline: String
     /// The list behind the line: everything that it is about, sorted. Empty if the line is about the nodes themselves.
-    public var members: [String]
+    package var members: [String]
     /// The names and numbers in `headline`; nil if it is about several members, and for stored events that lack them.
     package var parameters: [String: String]?
 }
@@ -53,7 +53,7 @@ public struct EventGroup: Hashable, Sendable, Encodable {
 /// Merging never changes the order of what one node reports about one member. It moves no event before a start or stop of its node.
 /// Members share a line only if their nodes report nothing of another `Trend` in between. So one broker's stop is never listed before
 /// another's return, or before an operator's command that preceded it.
-public struct EventGrouper: Sendable {
+package struct EventGrouper: Sendable {
     /// Events are merged if they happen within so many milliseconds. Brokers register every 30 to 60 s, so one network failure
     /// is noticed for one broker after the other during that time.
     private static let window: Int64 = 60_000
@@ -64,10 +64,10 @@ public struct EventGrouper: Sendable {
     private var filter = EventFilter()
 
     /// - Parameter nodes: the names of the nodes in the order of the cluster.
-    public init(nodes: [String]) { order = nodes }
+    package init(nodes: [String]) { order = nodes }
 
     /// The lines for events that are sorted by time. Call it again with later events to continue.
-    public mutating func lines(for events: [ClusterHistory.Event]) -> [EventGroup] {
+    package mutating func lines(for events: [ClusterHistory.Event]) -> [EventGroup] {
         var lines = Self.merged(filter.lines(for: events), within: Self.nodeWindow, crossesTrends: true) { line in
             // Nodes that stopped or started together already have one time.
             if EventGroup.startsAndStops.contains(line.kind) {

@@ -46,12 +46,12 @@ extension TopicState {
 }
 
 /// Why one node has no route of a topic, or no writable queue.
-public struct TopicCause: Encodable, Hashable, Sendable {
+package struct TopicCause: Encodable, Hashable, Sendable {
     /// The node.
-    public var node: String
+    package var node: String
     package var cause: TopicCondition
     /// In words.
-    public var text: String
+    package var text: String
     /// The views and zones without a writable queue, although the main port has one; nil if the node reports none.
     var notWritableIn: [TopicState.Scope]?
     /// The groups that take no sends; nil if the node reports none.
@@ -149,7 +149,7 @@ func clientsText(view: String?, zone: String?) -> String {
 
 extension [TopicCause] {
     /// For people: one line for the nodes that say the same.
-    public var lines: [String] {
+    package var lines: [String] {
         ClusterComparison.sides(self) { $0.text }.map { "\(enumeration($0.members.map(\.node))): \($0.value)" }
             .map(printable)
     }

@@ -1,13 +1,13 @@
 import TerminalText
 
 /// A `DifferenceReport` for people: one row per cause.
-public struct DifferenceTable: Sendable {
+package struct DifferenceTable: Sendable {
     /// Columns of the terminal: what to do is wrapped to them. Nil keeps one line per difference, for programs like grep.
-    public var width: Int?
+    package var width: Int?
     /// Whether to colour.
-    public var colour: Bool
+    package var colour: Bool
     /// Whether each difference gets its own row, instead of each cause.
-    public var listsAll = false
+    package var listsAll = false
 
     /// Columns that what to do needs at least; on narrower terminals it goes below its row.
     static let adviceColumns = 48
@@ -15,13 +15,13 @@ public struct DifferenceTable: Sendable {
     static let nodeLimit = 4
 
     /// A table of the given width.
-    public init(width: Int?, colour: Bool) {
+    package init(width: Int?, colour: Bool) {
         self.width = width
         self.colour = colour
     }
 
     /// The lines, without line feeds.
-    public func lines(_ report: DifferenceReport) -> [String] {
+    package func lines(_ report: DifferenceReport) -> [String] {
         let attribution = report.attribution
         let differences = attribution.differences
         let rows =

@@ -2,20 +2,20 @@ import NodeReport
 import TerminalText
 
 /// Writes events for `hearsay events`: the time, the nodes, and what happened.
-public struct EventText {
+package struct EventText {
     private let nodeWidth: Int
     private let time: (Int64) -> String
 
     /// - Parameters:
     ///   - nodes: the names of all nodes, which determine the width of their column.
     ///   - time: formats milliseconds since 1970.
-    public init(nodes: [String], time: @escaping (Int64) -> String) {
+    package init(nodes: [String], time: @escaping (Int64) -> String) {
         nodeWidth = min(nodes.joined(separator: ",").count, 24)
         self.time = time
     }
 
     /// One line per group. If a group has several members, the first of them follow in parentheses.
-    public func lines(_ groups: [EventGroup]) -> [String] {
+    package func lines(_ groups: [EventGroup]) -> [String] {
         groups.map { group in
             let more = group.members.count - 3
             let list = group.members.prefix(3).joined(separator: ", ") + (more > 0 ? " and \(more) more" : "")
@@ -26,7 +26,7 @@ public struct EventText {
     }
 
     /// One line per event.
-    public func lines(_ events: [ClusterHistory.Event]) -> [String] {
+    package func lines(_ events: [ClusterHistory.Event]) -> [String] {
         events.map { line($0.wallMillis, $0.nodes, $0.text) }
     }
 

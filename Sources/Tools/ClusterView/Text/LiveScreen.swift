@@ -5,21 +5,21 @@ import TerminalText
 /// Draws a `ClusterModel` as lines of text: the verdict, nodes, brokers × nodes, what is wrong, what differs, the latest events.
 ///
 /// A pure function of the model, so that tests see exactly what an operator sees.
-public struct LiveScreen: Sendable {
+package struct LiveScreen: Sendable {
     /// Columns of the terminal; what matters least is left out of tables, texts are wrapped, longer lines are cut.
-    public var width: Int
+    package var width: Int
     /// Lines of the terminal, of which none is exceeded from 24 on; events take what the rest leaves.
-    public var height: Int
+    package var height: Int
     /// Whether to colour ages and states with ANSI sequences.
-    public var colour: Bool
+    package var colour: Bool
 
     /// Where a browser shows more; nil for nowhere.
-    public var page: String?
+    package var page: String?
     /// What Ctrl-C does.
-    public var hint = "Ctrl-C stops everything"
+    package var hint = "Ctrl-C stops everything"
 
     /// A screen of the given size.
-    public init(width: Int, height: Int, colour: Bool, page: String? = nil) {
+    package init(width: Int, height: Int, colour: Bool, page: String? = nil) {
         self.width = width
         self.height = height
         self.colour = colour
@@ -36,7 +36,7 @@ public struct LiveScreen: Sendable {
     static let nodeRows = 3
 
     /// The lines, without line feeds.
-    public func lines(_ model: ClusterModel) -> [String] {
+    package func lines(_ model: ClusterModel) -> [String] {
         let verdict = Verdict(model)
         let place = page.map { ["Cut links and kill processes in a browser: \($0)"] } ?? []
         let text = GroupText(palette: palette, width: width, limit: 1)
@@ -54,7 +54,7 @@ public struct LiveScreen: Sendable {
     }
 
     /// A few plain lines for a log: all but the events.
-    public func summary(_ model: ClusterModel) -> [String] {
+    package func summary(_ model: ClusterModel) -> [String] {
         let verdict = Verdict(model)
         let gossip = GroupText(palette: palette, width: width, limit: Self.alarmLimit).gossip(model)
         return

@@ -8,7 +8,7 @@ extension ClusterStatus {
     /// - Parameters:
     ///   - width: tables drop their least important columns to fit, and sentences are wrapped.
     ///   - notes: lines to show below the table of nodes.
-    public func lines(colour: Bool, width: Int = .max, notes: [String] = []) -> [String] {
+    package func lines(colour: Bool, width: Int = .max, notes: [String] = []) -> [String] {
         let palette = Palette(isOn: colour)
         var lines = nodeTable(palette)
             .fitted(to: width, dropping: ["AGREEMENT", "UP", "GOSSIP", "SOFTWARE", "TOPICS", "ADDRESS"]).lines

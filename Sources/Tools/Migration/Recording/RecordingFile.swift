@@ -2,22 +2,22 @@ import Glibc
 import Platform
 
 /// The file of a recording. Its calls block: they belong on a worker thread.
-public final class RecordingFile: Sendable {
+package final class RecordingFile: Sendable {
     /// Where it is.
-    public let path: String
+    package let path: String
     private let descriptor: Int32
 
     /// Makes a new file that only its owner may read: it will hold addresses, names and KV values.
     ///
     /// - Throws: when there is such a file already, or it cannot be made.
-    public init(creating path: String) throws(PlatformError) {
+    package init(creating path: String) throws(PlatformError) {
         self.path = path
         descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw Self.failure("make \(path)") }
     }
 
     /// Opens one to be read.
-    public init(reading path: String) throws(PlatformError) {
+    package init(reading path: String) throws(PlatformError) {
         self.path = path
         descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw Self.failure("read \(path)") }
@@ -68,7 +68,7 @@ extension RecordingReader {
     private static let chunkBytes = 1 << 20
 
     /// Reads a file from its beginning.
-    public init(_ file: RecordingFile) throws(RecordingError) {
+    package init(_ file: RecordingFile) throws(RecordingError) {
         try self.init { () throws(RecordingError) in
             do throws(PlatformError) {
                 return try file.read(Self.chunkBytes)

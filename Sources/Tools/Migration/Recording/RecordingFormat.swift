@@ -27,9 +27,9 @@ import Basics
 import Remoting
 
 /// Limits of a recording.
-public enum RecordingLimits {
+package enum RecordingLimits {
     /// Content of one record in bytes: a frame of the largest size, twice over, since a masked one may have grown.
-    public static let contentBytes = 2 * FrameLimits.frameBytes
+    package static let contentBytes = 2 * FrameLimits.frameBytes
     /// Bytes of a record's head, and what a content has at least.
     static let headBytes = 8
     static let fixedBytes = 13
@@ -38,9 +38,9 @@ public enum RecordingLimits {
 }
 
 /// Something that happened on the way between clients and a NameServer.
-public struct RecordedEvent: Hashable, Sendable {
+package struct RecordedEvent: Hashable, Sendable {
     /// What it was, with what a record of it carries.
-    public enum Kind: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
         /// 1: the recording begins; the wall clock in milliseconds (8 bytes), then the recorded NameServer's address.
         case began(WallTime, server: String)
         /// 2: a client connected; its address.
@@ -62,14 +62,14 @@ public struct RecordedEvent: Hashable, Sendable {
     }
 
     /// Which connection; 0 where there is none.
-    public var connection: UInt32
+    package var connection: UInt32
     /// Time since the recording began, in microseconds.
-    public var microseconds: UInt64
+    package var microseconds: UInt64
     /// What happened.
-    public var kind: Kind
+    package var kind: Kind
 
     /// Puts the parts together.
-    public init(connection: UInt32 = 0, microseconds: UInt64, kind: Kind) {
+    package init(connection: UInt32 = 0, microseconds: UInt64, kind: Kind) {
         self.connection = connection
         self.microseconds = microseconds
         self.kind = kind
@@ -77,12 +77,12 @@ public struct RecordedEvent: Hashable, Sendable {
 }
 
 /// Turns events into the bytes of a recording.
-public enum RecordingFormat {
+package enum RecordingFormat {
     /// The version this program writes and reads.
-    public static let version: UInt16 = 1
+    package static let version: UInt16 = 1
 
     /// Appends the file header.
-    public static func begin(_ output: inout ByteWriter) {
+    package static func begin(_ output: inout ByteWriter) {
         let start = output.count
         output.append("HEARSAYR")
         output.append(bigEndian: version)
@@ -91,7 +91,7 @@ public enum RecordingFormat {
     }
 
     /// Appends one record.
-    public static func append(_ event: RecordedEvent, to output: inout ByteWriter) {
+    package static func append(_ event: RecordedEvent, to output: inout ByteWriter) {
         let start = output.count
         output.append(bigEndian: UInt64(0))
         output.append(event.kind.number)

@@ -12,37 +12,37 @@ import Platform
 import Remoting
 
 /// A listening address behind which a NameServer is reached, and all that goes there is recorded.
-public final class RecordingProxy {
+package final class RecordingProxy {
     /// What has passed.
-    public struct Counters: Hashable, Sendable {
+    package struct Counters: Hashable, Sendable {
         /// Connections accepted.
-        public var connections = 0
+        package var connections = 0
         /// Frames from clients.
-        public var requests = 0
+        package var requests = 0
         /// Frames from the NameServer.
-        public var answers = 0
+        package var answers = 0
         /// Connections that spoke something else, and were passed on without being written down.
-        public var unreadable = 0
+        package var unreadable = 0
         /// Times that the NameServer could not be reached.
-        public var unreached = 0
+        package var unreached = 0
     }
 
     /// Bytes that one side has not taken, above which the other is not read: what waits lies in the kernel then.
     static let unsentLimit = 1 << 20
     /// Bytes of unfinished frames, all connections together, above which the connection that brings more is no longer written
     /// down: as much as a node itself keeps of them.
-    public static let unfinishedLimit = 1 << 30
+    package static let unfinishedLimit = 1 << 30
     /// How often a side that takes nothing is looked at; the platform does not tell when it takes something.
     static let drainInterval = Duration.milliseconds(5)
     /// For connecting to the NameServer: as RocketMQ's clients.
     static let connectTimeout = Duration.seconds(3)
 
     /// Where it listens, with the port the system chose.
-    public var address: Address { listener.address }
+    package var address: Address { listener.address }
     /// What has passed so far.
-    public private(set) var counters = Counters()
+    package private(set) var counters = Counters()
     /// Called when the NameServer cannot be reached, and was before, with the reason; and with nil when it can be again.
-    public var onReach: ((CloseReason?) -> Void)?
+    package var onReach: ((CloseReason?) -> Void)?
 
     fileprivate let platform: any Platform
     fileprivate let writer: RecordingWriter
@@ -62,7 +62,7 @@ public final class RecordingProxy {
     /// - Parameters:
     ///   - connectionLimit: connections passed at the same time; further ones are closed at once.
     ///   - unfinishedLimit: bytes of unfinished frames that are held at the same time.
-    public init(
+    package init(
         platform: any Platform, listen: Address, target: Address, writer: RecordingWriter,
         connectionLimit: Int = 20_000,
         unfinishedLimit: Int = RecordingProxy.unfinishedLimit
@@ -78,7 +78,7 @@ public final class RecordingProxy {
     }
 
     /// Stops listening, and ends all connections.
-    public func close() {
+    package func close() {
         listener.close()
         for relay in relays.values.sorted(by: { $0.connection < $1.connection }) { relay.close() }
     }

@@ -2,24 +2,24 @@ import Basics
 import Remoting
 
 /// Why a recording cannot be read further. What was read before it is good.
-public struct RecordingError: Error, Hashable, Sendable, CustomStringConvertible {
+package struct RecordingError: Error, Hashable, Sendable, CustomStringConvertible {
     /// How many records were read before.
-    public var records: Int
+    package var records: Int
     /// Where the damage begins, in bytes from the file's beginning.
-    public var offset: Int
+    package var offset: Int
     /// What is wrong there.
-    public var reason: String
+    package var reason: String
 
     /// `readable up to byte 4711, after 12 records: …`.
-    public var description: String { "readable up to byte \(offset), after \(records) records: \(reason)" }
+    package var description: String { "readable up to byte \(offset), after \(records) records: \(reason)" }
 }
 
 /// Reads a recording front to back, holding no more than one record and one chunk of it.
-public struct RecordingReader {
+package struct RecordingReader {
     /// Records read so far.
-    public private(set) var records = 0
+    package private(set) var records = 0
     /// Whether the last record says that the recording ended in order.
-    public private(set) var hasEnded = false
+    package private(set) var hasEnded = false
 
     /// The next bytes of the file; nil or empty at its end.
     private let source: () throws(RecordingError) -> [UInt8]?
@@ -30,7 +30,7 @@ public struct RecordingReader {
     /// Reads what `source` gives, in chunks of any size.
     ///
     /// - Throws: `RecordingError` when it is no recording, or of another version.
-    public init(_ source: @escaping () throws(RecordingError) -> [UInt8]?) throws(RecordingError) {
+    package init(_ source: @escaping () throws(RecordingError) -> [UInt8]?) throws(RecordingError) {
         self.source = source
         guard try fill(RecordingLimits.fileHeaderBytes) else {
             throw damage("this is not a file written by hearsay record")
@@ -49,7 +49,7 @@ public struct RecordingReader {
     /// The next event; nil at the file's end, if that is the end of a record.
     ///
     /// - Throws: `RecordingError` at the first damaged or unfinished record; nothing behind it is looked at.
-    public mutating func next() throws(RecordingError) -> RecordedEvent? {
+    package mutating func next() throws(RecordingError) -> RecordedEvent? {
         guard try fill(RecordingLimits.headBytes) else {
             if buffer.count == position { return nil }
             throw damage("the file ends inside a record")

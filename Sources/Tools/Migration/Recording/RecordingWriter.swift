@@ -4,9 +4,9 @@ import Platform
 /// Collects events and writes them to a file on worker threads, a piece at a time; never waits.
 ///
 /// Whatever goes wrong with the file ends the recording and nothing else.
-public final class RecordingWriter {
+package final class RecordingWriter {
     /// What became of it.
-    public enum State: Hashable, Sendable {
+    package enum State: Hashable, Sendable {
         /// Events are written.
         case recording
         /// The file has reached its limit.
@@ -27,15 +27,15 @@ public final class RecordingWriter {
     private static let endBytes = 256
 
     /// Where it is now.
-    public private(set) var state = State.recording
+    package private(set) var state = State.recording
     /// Bytes of the file, those on their way included.
-    public private(set) var bytes = 0
+    package private(set) var bytes = 0
     /// Records of the file, those on their way included.
-    public private(set) var records = 0
+    package private(set) var records = 0
     /// Whether `finish` was called.
-    public private(set) var isFinishing = false
+    package private(set) var isFinishing = false
     /// Called once, when the recording ends before `finish`.
-    public var onEnd: ((State) -> Void)?
+    package var onEnd: ((State) -> Void)?
 
     private let platform: any Platform
     private let file: RecordingFile
@@ -52,7 +52,7 @@ public final class RecordingWriter {
     /// - Parameters:
     ///   - limit: the largest file in bytes.
     ///   - server: the recorded NameServer's address, for the reader.
-    public init(platform: any Platform, file: RecordingFile, limit: Int, server: String) {
+    package init(platform: any Platform, file: RecordingFile, limit: Int, server: String) {
         self.platform = platform
         self.file = file
         self.limit = limit
@@ -64,7 +64,7 @@ public final class RecordingWriter {
     }
 
     /// Adds an event that happens now.
-    public func record(_ kind: RecordedEvent.Kind, connection: UInt32 = 0) {
+    package func record(_ kind: RecordedEvent.Kind, connection: UInt32 = 0) {
         guard state == .recording else { return }
         if pending.count > Self.pendingLimit {
             skipped += 1
@@ -92,7 +92,7 @@ public final class RecordingWriter {
     }
 
     /// Writes what waits and the end, makes the file durable, and calls back when that is done.
-    public func finish(_ reason: String, completion: @escaping () -> Void) {
+    package func finish(_ reason: String, completion: @escaping () -> Void) {
         if state == .recording {
             append(.ended(reason), connection: 0)
             state = .finished

@@ -11,31 +11,31 @@ import Remoting
 import RemotingTransport
 
 /// How to replay.
-public struct ReplayOptions: Sendable {
+package struct ReplayOptions: Sendable {
     /// How many times as fast as recorded; nil as fast as answers come.
-    public var speed: Double? = 1
+    package var speed: Double? = 1
     /// How long an answer is waited for. Default 3 s, as RocketMQ's clients.
-    public var timeout = Duration.seconds(3)
+    package var timeout = Duration.seconds(3)
     /// Answers that were recorded earlier than this are not compared: the recorded server knew brokers that had registered
     /// before.
-    public var skip = Duration.zero
+    package var skip = Duration.zero
     /// Called for each request before it leaves, in place of the recorded signature; nil sends what was recorded.
-    public var sign: RequestSigner?
+    package var sign: RequestSigner?
 
     /// The defaults above.
-    public init() {}
+    package init() {}
 }
 
 /// The telling side of `hearsay replay`, over any platform.
-public final class Replay {
+package final class Replay {
     /// How far it is.
-    public struct Progress: Sendable {
+    package struct Progress: Sendable {
         /// Requests sent.
-        public var sent = 0
+        package var sent = 0
         /// Answers that say something else, or did not come.
-        public var mismatches = 0
+        package var mismatches = 0
         /// Where in the recording, in microseconds.
-        public var microseconds: UInt64 = 0
+        package var microseconds: UInt64 = 0
     }
 
     /// Events gone through in one turn of the loop.
@@ -44,7 +44,7 @@ public final class Replay {
     private static let unansweredPause = Duration.milliseconds(20)
 
     /// How far it is.
-    public private(set) var progress = Progress()
+    package private(set) var progress = Progress()
 
     private let platform: any Platform
     private let target: Address
@@ -66,7 +66,7 @@ public final class Replay {
     /// Prepares it; nothing is sent before `start`.
     ///
     /// - Parameter completion: called once, at the end.
-    public init(
+    package init(
         platform: any Platform, target: Address, reader: RecordingReader, options: ReplayOptions,
         completion: @escaping (ReplayReport) -> Void
     ) {
@@ -80,13 +80,13 @@ public final class Replay {
     }
 
     /// Begins.
-    public func start() {
+    package func start() {
         startedAt = platform.now
         advance()
     }
 
     /// Ends it with what is known.
-    public func stop() {
+    package func stop() {
         guard !isEnded else { return }
         isEnded = true
         timer.cancel()

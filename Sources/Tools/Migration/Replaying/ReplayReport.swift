@@ -2,25 +2,25 @@ import Basics
 import TerminalText
 
 /// What `hearsay replay` has found.
-public struct ReplayReport: Hashable, Sendable, Encodable {
+package struct ReplayReport: Hashable, Sendable, Encodable {
     /// The NameServer that was asked.
-    public var target: String
+    package var target: String
     /// The recorded NameServer; nil when the recording's beginning could not be read.
-    public var recordedServer: String?
+    package var recordedServer: String?
     /// When it was recorded, in milliseconds since 1970.
-    public var recordedAtMillis: Int64?
+    package var recordedAtMillis: Int64?
     /// How much of the recording was gone through, in its own time.
-    public var recordedMicroseconds: UInt64 = 0
+    package var recordedMicroseconds: UInt64 = 0
     /// How long that took.
-    public var elapsedMicroseconds: UInt64 = 0
+    package var elapsedMicroseconds: UInt64 = 0
     /// By request code, ascending.
-    public var kinds: [ReplayTally] = []
+    package var kinds: [ReplayTally] = []
     /// Messages that the recorded NameServer sent of its own accord (905); they are not compared.
-    public var notifications = 0
+    package var notifications = 0
     /// What could not be read or recorded, one clause each.
-    public var notes: [String] = []
+    package var notes: [String] = []
     /// Why nothing could be replayed; nil when something was.
-    public var failure: String?
+    package var failure: String?
 
     /// Nothing done yet.
     init(target: String) { self.target = target }
@@ -42,16 +42,16 @@ public struct ReplayReport: Hashable, Sendable, Encodable {
     }
 
     /// Answers that say something else, or did not come.
-    public var mismatches: Int { kinds.reduce(0) { $0 + $1.mismatches } }
+    package var mismatches: Int { kinds.reduce(0) { $0 + $1.mismatches } }
 
     /// Answers that were held against recorded ones.
     private var compared: Int { kinds.reduce(0) { $0 + $1.same + $1.different + $1.unanswered } }
 
     /// 0 = all answers say the same, 1 = some do not, 2 = nothing could be replayed.
-    public var exitStatus: Int32 { failure != nil ? 2 : mismatches > 0 ? 1 : 0 }
+    package var exitStatus: Int32 { failure != nil ? 2 : mismatches > 0 ? 1 : 0 }
 
     /// The report for people, without line feeds.
-    public func lines(colour: Bool) -> [String] {
+    package func lines(colour: Bool) -> [String] {
         if let failure { return [printable("\(target) cannot be reached: \(failure)")] }
         let palette = Palette(isOn: colour)
         let sent = kinds.reduce(0) { $0 + $1.sent }

@@ -1,36 +1,36 @@
 import Remoting
 
 /// What became of the requests of one kind. Pure value.
-public struct ReplayTally: Hashable, Sendable, Encodable {
+package struct ReplayTally: Hashable, Sendable, Encodable {
     /// Two answers to one request.
-    public struct Example: Hashable, Sendable, Encodable {
+    package struct Example: Hashable, Sendable, Encodable {
         /// Which request: its connection, its time in the recording, what it asked about.
-        public var request: String
+        package var request: String
         /// What was recorded.
-        public var recorded: String
+        package var recorded: String
         /// What came now.
-        public var replayed: String
+        package var replayed: String
     }
 
     /// Differing answers that are kept of each kind.
-    public static let exampleLimit = 3
+    package static let exampleLimit = 3
 
     /// The request code.
-    public var code: Int32
+    package var code: Int32
     /// Requests sent.
-    public var sent = 0
+    package var sent = 0
     /// Answers that say the same.
-    public var same = 0
+    package var same = 0
     /// Answers that say something else.
-    public var different = 0
+    package var different = 0
     /// No answer came, and one was recorded.
-    public var unanswered = 0
+    package var unanswered = 0
     /// Answers that were not compared: about the NameServer itself, or skipped.
-    public var uncompared = 0
+    package var uncompared = 0
     /// Answers to requests whose recording has none.
-    public var unexpected = 0
+    package var unexpected = 0
     /// The first few that differ.
-    public var examples: [Example] = []
+    package var examples: [Example] = []
     /// Times from a request to its answer, in microseconds.
     var latencies: [UInt32] = []
 
@@ -42,21 +42,21 @@ public struct ReplayTally: Hashable, Sendable, Encodable {
     }
 
     /// How many do not say what was recorded.
-    public var mismatches: Int { different + unanswered }
+    package var mismatches: Int { different + unanswered }
 
     mutating func add(_ example: Example) {
         if examples.count < Self.exampleLimit { examples.append(example) }
     }
 
     /// The latency below which a fraction of all answers came, in microseconds; nil without answers.
-    public func latency(_ fraction: Double) -> Int? {
+    package func latency(_ fraction: Double) -> Int? {
         guard !latencies.isEmpty else { return nil }
         let sorted = latencies.sorted()
         return Int(sorted[min(sorted.count - 1, Int(fraction * Double(sorted.count)))])
     }
 
     /// RocketMQ's name of a request to a NameServer, or its number.
-    public static func name(_ code: Int32) -> String {
+    package static func name(_ code: Int32) -> String {
         switch code {
         case RequestCode.putKVConfig: "PUT_KV_CONFIG"
         case RequestCode.getKVConfig: "GET_KV_CONFIG"

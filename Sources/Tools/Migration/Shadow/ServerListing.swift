@@ -1,30 +1,30 @@
 import Remoting
 
 /// What one NameServer lists at one moment. Pure value.
-public struct ServerListing: Hashable, Sendable {
+package struct ServerListing: Hashable, Sendable {
     /// Broker groups and clusters (106).
-    public var cluster = ClusterInfo()
+    package var cluster = ClusterInfo()
     /// All topics (206); nil when it refuses.
-    public var topics: Set<String>?
+    package var topics: Set<String>?
     /// The KV tables that were asked for (219), by namespace; nil inside when it refuses. A namespace that is not there is
     /// an empty one.
-    public var keyValues: [String: [String: String]?] = [:]
+    package var keyValues: [String: [String: String]?] = [:]
     /// The body of 106 as it came.
-    public var clusterBytes: [UInt8] = []
+    package var clusterBytes: [UInt8] = []
     /// What its answers call themselves.
-    public var software = ""
+    package var software = ""
     /// What it refuses, one clause each.
-    public var refusals: [String] = []
+    package var refusals: [String] = []
 
     /// Nothing known.
-    public init() {}
+    package init() {}
 
     /// Groups with an address: one without is a leftover that no client is sent to.
     var groups: [String: BrokerData] { cluster.brokerAddrTable.filter { !$0.value.brokerAddrs.isEmpty } }
 }
 
 /// What one NameServer answers when asked for a topic's route.
-public enum RouteAnswer: Hashable, Sendable {
+package enum RouteAnswer: Hashable, Sendable {
     /// It has none (code 17).
     case none
     /// The route, and the body it came in.

@@ -8,28 +8,28 @@ import Platform
 import RemotingTransport
 
 /// The asking and remembering side of `hearsay shadow`, over any platform.
-public final class Shadow {
+package final class Shadow {
     /// How far it is.
-    public struct Progress: Sendable {
+    package struct Progress: Sendable {
         /// Readings of everything that were completed.
-        public var readings: Int
+        package var readings: Int
         /// Topics compared in the reading under way, and how many there are.
-        public var compared: Int
+        package var compared: Int
         /// See `compared`.
-        public var topics: Int
+        package var topics: Int
         /// Findings that have not lasted long enough.
-        public var unsettled: Int
+        package var unsettled: Int
         /// Differences that stand.
-        public var lasting: Int
+        package var lasting: Int
         /// The server that did not answer last time, and why.
-        public var failure: String?
+        package var failure: String?
     }
 
     /// Called for what an operator should see at once: a difference that has lasted, one that healed, a server that does
     /// not answer.
-    public var onLine: ((String) -> Void)?
+    package var onLine: ((String) -> Void)?
     /// Called after each reading of everything but the last.
-    public var onReading: ((ShadowReport) -> Void)?
+    package var onReading: ((ShadowReport) -> Void)?
 
     private let platform: any Platform
     private let options: ShadowOptions
@@ -54,7 +54,7 @@ public final class Shadow {
     /// Prepares it; nothing is asked before `start`.
     ///
     /// - Parameter completion: called once, at the end, with what stands then.
-    public init(
+    package init(
         platform: any Platform, reference: Address, candidate: Address, options: ShadowOptions,
         completion: @escaping (ShadowReport) -> Void
     ) {
@@ -73,13 +73,13 @@ public final class Shadow {
     }
 
     /// Begins the first reading.
-    public func start() {
+    package func start() {
         if let duration = options.duration { deadline.start(at: platform.now + duration) }
         read()
     }
 
     /// Ends it with what is known.
-    public func stop() {
+    package func stop() {
         guard !isEnded else { return }
         isEnded = true
         timer.cancel()
@@ -90,7 +90,7 @@ public final class Shadow {
     }
 
     /// How far it is.
-    public var progress: Progress {
+    package var progress: Progress {
         Progress(
             readings: readings, compared: reading?.compared ?? 0, topics: reading?.topics.count ?? 0,
             unsettled: tracker.unsettledCount, lasting: tracker.lasting.count, failure: failure?.reason)

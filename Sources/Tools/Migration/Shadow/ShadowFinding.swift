@@ -1,7 +1,7 @@
 /// One thing that two NameServers say differently, as found in one reading. Pure value.
-public struct ShadowFinding: Hashable, Sendable {
+package struct ShadowFinding: Hashable, Sendable {
     /// What it is about; in this order they are shown.
-    public enum Aspect: String, Hashable, Sendable, Comparable, CaseIterable, Encodable {
+    package enum Aspect: String, Hashable, Sendable, Comparable, CaseIterable, Encodable {
         /// One answers and the other refuses, or they refuse in different ways.
         case answer
         /// A broker group: listed or not, its cluster, its zone, whether a slave may act as master.
@@ -32,13 +32,13 @@ public struct ShadowFinding: Hashable, Sendable {
         case bytes
 
         /// In the order of the cases.
-        public static func < (left: Aspect, right: Aspect) -> Bool { left.rank < right.rank }
+        package static func < (left: Aspect, right: Aspect) -> Bool { left.rank < right.rank }
 
         private var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
     }
 
     /// Whose view it is: routes are written in two dialects (protocol.md 2.6).
-    public enum Audience: String, Hashable, Sendable, Encodable, CaseIterable {
+    package enum Audience: String, Hashable, Sendable, Encodable, CaseIterable {
         /// Everybody.
         case all
         /// Java clients from 4.9.4 on, who read standard JSON.
@@ -48,31 +48,31 @@ public struct ShadowFinding: Hashable, Sendable {
     }
 
     /// What makes two findings of different readings the same one.
-    public struct Key: Hashable, Sendable, Comparable {
+    package struct Key: Hashable, Sendable, Comparable {
         /// What it is about.
-        public var aspect: Aspect
+        package var aspect: Aspect
         /// The broker group; empty when it is about none.
-        public var broker: String
+        package var broker: String
         /// The topic, `broker:id`, cluster, or `namespace/key`.
-        public var item: String
+        package var item: String
         /// Whose view it is.
-        public var audience = Audience.all
+        package var audience = Audience.all
 
         /// In the order of aspect, broker and item.
-        public static func < (left: Key, right: Key) -> Bool {
+        package static func < (left: Key, right: Key) -> Bool {
             (left.aspect, left.broker, left.item, left.audience.rawValue)
                 < (right.aspect, right.broker, right.item, right.audience.rawValue)
         }
     }
 
     /// What it is about.
-    public var key: Key
+    package var key: Key
     /// The topic that must be asked for again to see whether it still stands; nil when the lists alone show it.
-    public var topic: String?
+    package var topic: String?
     /// What the reference says, in words.
-    public var reference: String
+    package var reference: String
     /// What the candidate says, in words.
-    public var candidate: String
+    package var candidate: String
 
     init(
         _ aspect: Aspect, broker: String = "", item: String, topic: String? = nil, _ reference: String,

@@ -7,7 +7,7 @@ import Remoting
 import RemotingTransport
 
 /// One of the two NameServers.
-public enum ShadowServer: String, Hashable, Sendable, CaseIterable {
+package enum ShadowServer: String, Hashable, Sendable, CaseIterable {
     /// The one that is trusted, Apache's as a rule.
     case reference
     /// The one that shall take its place.

@@ -2,21 +2,21 @@ import Basics
 import TerminalText
 
 /// One way in which the servers differ, and all topics that differ in it.
-public struct ShadowRow: Hashable, Sendable, Encodable {
+package struct ShadowRow: Hashable, Sendable, Encodable {
     /// What it is about.
-    public var aspect: ShadowFinding.Aspect
+    package var aspect: ShadowFinding.Aspect
     /// Whose view it is.
-    public var audience: ShadowFinding.Audience
+    package var audience: ShadowFinding.Audience
     /// The broker group; nil when it is about none.
-    public var broker: String?
+    package var broker: String?
     /// Topics, replicas, clusters or keys, sorted.
-    public var items: [String]
+    package var items: [String]
     /// What the reference says of each of them.
-    public var reference: String
+    package var reference: String
     /// What the candidate says of each of them.
-    public var candidate: String
+    package var candidate: String
     /// How long the oldest of them has been seen.
-    public var seenMillis: Int64
+    package var seenMillis: Int64
 
     /// Puts entries together that say the same of many topics.
     static func rows(_ entries: [ShadowTracker.Entry], now: Instant) -> [ShadowRow] {
@@ -57,7 +57,7 @@ public struct ShadowRow: Hashable, Sendable, Encodable {
     }
 
     /// `Orders and 11 more on broker-a`, `broker-a:1`.
-    public var subject: String {
+    package var subject: String {
         let more = items.count > 1 ? " and \(items.count - 1) more" : ""
         let place = broker.map { items[0] == $0 || items[0].hasPrefix("\($0):") ? "" : " on \($0)" } ?? ""
         let audience: String =
@@ -78,60 +78,60 @@ public struct ShadowRow: Hashable, Sendable, Encodable {
 }
 
 /// What `hearsay shadow` has found.
-public struct ShadowReport: Hashable, Sendable, Encodable {
+package struct ShadowReport: Hashable, Sendable, Encodable {
     /// One of the two.
-    public struct Server: Hashable, Sendable, Encodable {
+    package struct Server: Hashable, Sendable, Encodable {
         /// Where it was asked.
-        public var address: String
+        package var address: String
         /// The RocketMQ release it speaks as, when known.
-        public var software: String?
+        package var software: String?
         /// Why it did not answer the last time; nil when it did.
-        public var error: String?
+        package var error: String?
     }
 
     /// The trusted one.
-    public var reference: Server
+    package var reference: Server
     /// The one that shall take its place.
-    public var candidate: Server
+    package var candidate: Server
     /// Readings of everything.
-    public var readings: Int
+    package var readings: Int
     /// Broker groups that either lists.
-    public var groups: Int
+    package var groups: Int
     /// Topics whose routes were compared.
-    public var topics: Int
+    package var topics: Int
     /// KV values that either has.
-    public var keyValues: Int
+    package var keyValues: Int
     /// What has lasted and still stands.
-    public var differences: [ShadowRow]
+    package var differences: [ShadowRow]
     /// Findings that have not lasted long enough to count.
-    public var unsettled: Int
+    package var unsettled: Int
     /// Lasting differences that healed while it looked.
-    public var healed: Int
+    package var healed: Int
     /// How long no difference has stood.
-    public var quietMillis: Int64
+    package var quietMillis: Int64
     /// What could not be compared, one clause each.
-    public var notes: [String]
+    package var notes: [String]
     /// Topics that were asked for by name and that neither knows.
-    public var unknownTopics: [String] = []
+    package var unknownTopics: [String] = []
     /// True if something that was to be compared was not, as `notes` explains; otherwise nil.
-    public var incomplete: Bool?
+    package var incomplete: Bool?
 
     /// 0 = equal, 1 = they differ, a topic is unknown or something was skipped, 2 = one does not answer, or nothing was read to its end.
-    public var exitStatus: Int32 {
+    package var exitStatus: Int32 {
         if readings == 0 || reference.error != nil || candidate.error != nil { return 2 }
         return differences.isEmpty && unsettled == 0 && unknownTopics.isEmpty && incomplete == nil ? 0 : 1
     }
 }
 
 /// A `ShadowReport` for people.
-public struct ShadowTable: Sendable {
+package struct ShadowTable: Sendable {
     private let colour: Bool
 
     /// - Parameter colour: whether to colour.
-    public init(colour: Bool) { self.colour = colour }
+    package init(colour: Bool) { self.colour = colour }
 
     /// The lines, without line feeds.
-    public func lines(_ report: ShadowReport) -> [String] {
+    package func lines(_ report: ShadowReport) -> [String] {
         var lines = summary(report)
         if !report.differences.isEmpty {
             var table = TextTable([

@@ -10,16 +10,16 @@ struct Notice: Hashable {
 }
 
 /// What a node has last told brokers unasked.
-public final class Notices {
+package final class Notices {
     /// Those of one instant.
     private var told: [Notice] = []
     private var toldAt = Instant.zero
 
     /// None yet.
-    public init() {}
+    package init() {}
 
     /// The node sends a request, before the answer to what caused it.
-    public func add(_ request: RemotingCommand, to addresses: [String], at now: Instant) {
+    package func add(_ request: RemotingCommand, to addresses: [String], at now: Instant) {
         if now != toldAt { (told, toldAt) = ([], now) }
         let fields = Dictionary((request.fields ?? []).map { ($0.name, $0.value) }) { $1 }
         told.append(Notice(recipients: Set(addresses), fields: fields))

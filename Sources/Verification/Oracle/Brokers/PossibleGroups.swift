@@ -5,15 +5,15 @@
 import Basics
 
 /// A broker whose timeout is over, or whose connection has ended.
-public struct SilentBroker: Hashable, Sendable {
+package struct SilentBroker: Hashable, Sendable {
     /// Its name.
-    public var name: String
+    package var name: String
     /// The cluster that it registered under.
-    public var cluster: String
+    package var cluster: String
     /// The address that it registered.
-    public var address: String
+    package var address: String
     /// The timeout that it registered.
-    public var timeout: Duration
+    package var timeout: Duration
 }
 
 /// Everything that one node may hold of one broker name.

@@ -106,7 +106,7 @@ struct Registration {
 }
 
 /// The bodies of registrations, read. Brokers send theirs to all nodes, again and again.
-public final class RegisteredTables {
+package final class RegisteredTables {
     private struct Known {
         var version: Int32
         /// Where digits stand that say nothing to a NameServer, but differ each time; empty for nowhere.
@@ -127,7 +127,7 @@ public final class RegisteredTables {
     private var known: [String: Known] = [:]
 
     /// None yet.
-    public init() {}
+    package init() {}
 
     /// Nil for a body that cannot be read.
     func read(_ request: RemotingCommand, at wallTime: WallTime) -> RegisteredTable? {

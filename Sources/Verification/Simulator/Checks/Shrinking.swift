@@ -7,7 +7,7 @@ extension Simulation {
     ///   - limit: runs at most.
     ///   - progress: hears how many faults are left.
     /// - Returns: the numbers of the faults that are needed, and the last failing result.
-    public static func shrink(
+    package static func shrink(
         _ options: SimulationOptions, failing result: SimulationResult, limit: Int = 400,
         progress: (Int) -> Void = { _ in }
     ) -> (needed: [Int], result: SimulationResult) {

@@ -2,67 +2,67 @@ import Basics
 import GossipCore
 
 /// What one run does.
-public struct SimulationOptions {
+package struct SimulationOptions {
     /// The cluster.
-    public var cluster: ClusterOptions
+    package var cluster: ClusterOptions
     /// How long faults happen; healing and quiet time follow.
-    public var duration: Duration = .seconds(20 * 60)
+    package var duration: Duration = .seconds(20 * 60)
     /// The quiet time: after it everything must be well. Default: the longest timeout, two scans and three heartbeats, from a minute on.
-    public var quiet: Duration
+    package var quiet: Duration
     /// Ends the run at this true time, before anything heals; nil = runs to the end.
-    public var stopAt: Duration?
+    package var stopAt: Duration?
     /// Plans what happens, by `Simulation.at`, instead of what the seed draws.
-    public var script: ((Simulation) -> Void)?
+    package var script: ((Simulation) -> Void)?
     /// Only these numbers of the drawn schedule happen; nil = all.
-    public var only: Set<Int>?
+    package var only: Set<Int>?
     /// Whether every answer is held against the protocol (32), and against the others (35).
-    public var checksAnswers = true
+    package var checksAnswers = true
     /// Lines of trace kept for a violation.
-    public var traceLines = 0
+    package var traceLines = 0
     /// Hears every line of the trace.
-    public var onLine: ((String) -> Void)?
+    package var onLine: ((String) -> Void)?
     /// Adds invariants of the caller's own, for tests.
-    public var extraInvariants: ((Cluster) -> [any Invariant])?
+    package var extraInvariants: ((Cluster) -> [any Invariant])?
     /// The defaults around a cluster.
-    public init(cluster: ClusterOptions) {
+    package init(cluster: ClusterOptions) {
         self.cluster = cluster
         quiet = max(cluster.longestTimeout + cluster.scan * 2 + cluster.heartbeat * 3, .seconds(60))
     }
 }
 
 /// What one run showed.
-public struct SimulationResult: Sendable {
+package struct SimulationResult: Sendable {
     /// The first broken invariant; nil = all held.
-    public var violation: Violation?
+    package var violation: Violation?
     /// What happened, faults only.
-    public var schedule: [ScheduledFault]
+    package var schedule: [ScheduledFault]
     /// Over everything delivered; equal for equal options.
-    public var traceHash: UInt64
+    package var traceHash: UInt64
     /// Events that happened.
-    public var events: Int
+    package var events: Int
     /// Simulated time, in nanoseconds.
-    public var time: Int64
+    package var time: Int64
     /// The last lines before the violation.
-    public var lines: [String]
+    package var lines: [String]
     /// Brokers that began and ended to be served, over all nodes.
-    public var additions: Int, removals: Int
+    package var additions: Int, removals: Int
     /// What clients were told, summed up; the gap is the longest one.
-    public var tally: SimulatedClient.Tally
+    package var tally: SimulatedClient.Tally
     /// The intended differences from Apache's rule that the run has shown.
     package var differences: Set<IntendedDifference>
     package var ledger: HarmLedger
 }
 
 /// One run: a cluster, a drawn schedule of faults, the checks.
-public final class Simulation {
+package final class Simulation {
     /// As given.
-    public let options: SimulationOptions
+    package let options: SimulationOptions
     /// What will go wrong.
-    public let schedule: [ScheduledFault]
+    package let schedule: [ScheduledFault]
     /// Called once in every few events.
-    public var onProgress: (() -> Void)?
+    package var onProgress: (() -> Void)?
     /// The cluster under test.
-    public let cluster: Cluster
+    package let cluster: Cluster
 
     private let injector: FaultInjector
     private let invariants: [any Invariant]
@@ -81,7 +81,7 @@ public final class Simulation {
     private static let progressEvents = 32
 
     /// Draws the schedule and makes the cluster; nothing runs before `run`.
-    public init(_ options: SimulationOptions) {
+    package init(_ options: SimulationOptions) {
         self.options = options
         let drawn =
             options.script == nil ? FaultSchedule.drawn(options.cluster, duration: options.duration) : []
@@ -116,12 +116,12 @@ public final class Simulation {
     }
 
     /// Makes a fault happen at a true time in seconds.
-    public func at(_ seconds: Double, _ fault: Fault) {
+    package func at(_ seconds: Double, _ fault: Fault) {
         at(seconds) { [unowned self] in injector.apply(fault) }
     }
 
     /// Makes anything happen at a true time in seconds.
-    public func at(_ seconds: Double, _ task: @escaping () -> Void) { cluster.world.at(Int64(seconds * 1e9), task) }
+    package func at(_ seconds: Double, _ task: @escaping () -> Void) { cluster.world.at(Int64(seconds * 1e9), task) }
 
     /// Those that look once a second, or at the end.
     private static func slowInvariants(_ cluster: Cluster, _ watch: GossipWatch?) -> [any Invariant] {
@@ -149,7 +149,7 @@ public final class Simulation {
     }
 
     /// Runs everything once and tears the world down.
-    public func run() -> SimulationResult {
+    package func run() -> SimulationResult {
         let world = cluster.world
         world.afterEvent = { [unowned self] in afterEvent() }
         cluster.start()

@@ -5,21 +5,21 @@ import NameServerNode
 import Remoting
 
 /// What really happened, in true time: what no node can know and every check needs.
-public final class Truth {
+package final class Truth {
     /// One node's view of one broker, as of the last event that touched the node.
-    public struct View: Hashable, Sendable {
+    package struct View: Hashable, Sendable {
         /// Whether the node's answers name the broker.
-        public var isServed = false
+        package var isServed = false
         /// Whether its shadow's do.
-        public var isServedByShadow = false
+        package var isServedByShadow = false
         /// True time when `isServedByShadow` was last true.
-        public var lastServedByShadow: Int64?
+        package var lastServedByShadow: Int64?
         /// Whether the shadow last dropped it because its connection closed or it unregistered.
         var hasLeftShadow = false
         /// True time when `isServedByShadow` last became true.
         var addedByShadowAt: Int64 = 0
         /// True time of the last heartbeat that this node processed; nil = none in this life.
-        public var heardAt: Int64?
+        package var heardAt: Int64?
         fileprivate var lastHeard: Instant?
         /// Its first-hand entry.
         var token: ReplicaToken?
@@ -33,38 +33,38 @@ public final class Truth {
     }
 
     /// A node's answers began or ceased to name a broker.
-    public struct Change: Hashable, Sendable {
+    package struct Change: Hashable, Sendable {
         /// True time.
-        public var time: Int64
+        package var time: Int64
         /// Which node.
-        public var node: Int
+        package var node: Int
         /// Which broker.
-        public var broker: Int
+        package var broker: Int
         /// From now on.
-        public var isServed: Bool
+        package var isServed: Bool
     }
 
     /// All of them so far, in order.
-    public private(set) var changes: [Change] = []
+    package private(set) var changes: [Change] = []
     /// By node, then broker.
-    public private(set) var views: [[View]]
+    package private(set) var views: [[View]]
     /// True time of the last heartbeat that any node processed, by broker; nil = none ever. One that had waited for a node which stood
     /// still came when the broker died, at the latest.
-    public private(set) var lastHeard: [Int64?]
+    package private(set) var lastHeard: [Int64?]
     /// The latest `View.extendedAt` of all nodes and their lives, by broker.
     private(set) var lastExtended: [Int: Int64] = [:]
     /// True time when a broker last left the only node that had it. One that a light heartbeat can restore does not count.
     private(set) var leftAt: [Int: Int64] = [:]
     /// Which nodes the last event touched.
-    public private(set) var touched: [Int] = []
+    package private(set) var touched: [Int] = []
     /// Of which of these the views were looked at anew: of the others they are as they were.
-    public private(set) var refreshed: [Int] = []
+    package private(set) var refreshed: [Int] = []
     /// And of which the tables have changed by more than a heartbeat.
     private(set) var changed: [Int] = []
     /// Time a host's clock stood still, as (start, end) in true time, by host.
-    public private(set) var frozen: [[Range<Int64>]]
+    package private(set) var frozen: [[Range<Int64>]]
     /// True time when a host last went on after a pause, by host.
-    public private(set) var resumedAt: [Int64]
+    package private(set) var resumedAt: [Int64]
     /// The pauses that have ended, in true time, by host.
     private(set) var pauses: [[Range<Int64>]]
     /// True time when a host last began to stand still, by host.
@@ -286,7 +286,7 @@ public final class Truth {
     }
 
     /// For how long a host's clock stood still since a moment.
-    public func frozenTime(of host: Host, since moment: Int64) -> Int64 {
+    package func frozenTime(of host: Host, since moment: Int64) -> Int64 {
         length(of: frozen[host.index], since: moment)
     }
 

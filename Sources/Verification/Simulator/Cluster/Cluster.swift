@@ -19,11 +19,11 @@ public final class Cluster {
     /// The clients.
     public private(set) var clients: [SimulatedClient] = []
     /// The administrator.
-    public private(set) var administrator: Operator!
+    package private(set) var administrator: Operator!
     /// In worlds with the traits `strangers` and `tampering`.
     private(set) var stranger: Stranger?, tamperer: Tamperer?
     /// What really happened, for the checks.
-    public private(set) var truth: Truth!
+    package private(set) var truth: Truth!
     /// Which nodes each node lists as its peers, in ascending order.
     public let peers: [[Int]]
 

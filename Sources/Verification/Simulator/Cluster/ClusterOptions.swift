@@ -15,7 +15,7 @@ public struct ClusterOptions: Sendable {
     /// Brokers besides these, which change who they are.
     public var nomads = 0
     /// What else the world has; see `drawWorld`.
-    public var traits: Set<Trait> = []
+    package var traits: Set<Trait> = []
     /// The drawn traits that `useInitSettings` has removed. They still count when the faults are drawn.
     var removedTraits: Set<Trait> = []
     /// Clients that pull routes.
@@ -25,7 +25,7 @@ public struct ClusterOptions: Sendable {
     /// How the nodes gossip.
     public var mode = GossipMode.off
     /// Whose brokers they behave like on their connections.
-    public var release = BrokerRelease.v5
+    package var release = BrokerRelease.v5
     /// From one registration of a broker to the next.
     public var heartbeat: Duration = .seconds(30)
     /// What brokers ask for as their timeout; nil = RocketMQ's 120 s.
@@ -50,7 +50,7 @@ public struct ClusterOptions: Sendable {
     public var hasUnevenClocks = true
 
     /// Changes what a node is told at its start; the second argument is true for its shadow.
-    public var adjustNode: (@Sendable (inout NodeOptions, Bool) -> Void)?
+    package var adjustNode: (@Sendable (inout NodeOptions, Bool) -> Void)?
 
     /// The defaults around a seed.
     public init(seed: UInt64) { self.seed = seed }

@@ -9,7 +9,7 @@ import Remoting
 import RemotingTransport
 
 /// Who a nomad is for a while.
-public struct Guise: Hashable, Sendable, CustomStringConvertible {
+package struct Guise: Hashable, Sendable, CustomStringConvertible {
     var name: String
     var id: Int
     var address: String
@@ -23,14 +23,14 @@ public struct Guise: Hashable, Sendable, CustomStringConvertible {
     var timeoutSeconds: Int?
 
     /// For schedules.
-    public var description: String {
+    package var description: String {
         "\(name):\(id) at \(address) in \(cluster) \(zone ?? "without zone"), \(actingMaster.map { $0 ? "acting" : "5.x" } ?? "4.9"), term \(stateVersion)"
             + (timeoutSeconds.map { ", timeout \($0) s" } ?? "")
     }
 }
 
 /// What a nomad does.
-public enum NomadAct: Hashable, Sendable {
+package enum NomadAct: Hashable, Sendable {
     /// Registers as this from now on, over the connections that it has.
     case become(Guise)
     /// Ends; who does not say goodbye is killed.

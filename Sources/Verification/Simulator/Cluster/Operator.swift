@@ -3,7 +3,7 @@ import Remoting
 import RemotingTransport
 
 /// What an administrator does to one node.
-public enum OperatorCommand: Hashable, Sendable {
+package enum OperatorCommand: Hashable, Sendable {
     /// 205.
     case wipeWritePermission(broker: String)
     /// 327.
@@ -62,9 +62,9 @@ public enum OperatorCommand: Hashable, Sendable {
 }
 
 /// An administrator's machine with a connection to every node.
-public final class Operator {
+package final class Operator {
     /// The machine.
-    public let host: Host
+    package let host: Host
     /// Topics that it has put on brokers itself (217).
     private(set) var registeredTopics: Set<String> = []
     /// A command to one node.
@@ -93,7 +93,7 @@ public final class Operator {
     }
 
     /// Sends a request to one node; `completion` hears the answer, or that there is none.
-    public func send(
+    package func send(
         _ request: RemotingCommand, to node: Int,
         completion: @escaping (Result<RemotingCommand, RemotingCallError>) -> Void = { _ in }
     ) {
@@ -124,7 +124,7 @@ public final class Operator {
     }
 
     /// Gives one node a command.
-    public func send(_ command: OperatorCommand, to node: Int) {
+    package func send(_ command: OperatorCommand, to node: Int) {
         if case .registerTopic(let topic, _, _) = command { registeredTopics.insert(topic) }
         let number = deeds.count
         deeds.append(Deed(command: command, time: host.world.time, node: node))

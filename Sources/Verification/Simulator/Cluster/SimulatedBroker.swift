@@ -8,18 +8,18 @@ public final class SimulatedBroker: SimulatedMachine {
     /// From 0.
     public let index: Int
     /// Who it is.
-    public let identity: BrokerIdentity
+    package let identity: BrokerIdentity
     /// Who it is to a node's tables.
     public let replica: ReplicaIdentity
     /// After how long a silence it is dead.
     public let timeout: Duration
     /// What it registers; kept over restarts, as a broker's disk keeps it.
-    public var topics: TopicTable { table }
+    package var topics: TopicTable { table }
     private var table: TopicTable { didSet { topicsChangedAt = host.world.time } }
     /// True time of the last change of its topics or its role.
     private(set) var topicsChangedAt: Int64 = 0
     /// The running agent; nil while it is down.
-    public private(set) var agent: RegistrationAgent?
+    package private(set) var agent: RegistrationAgent?
     /// True time since which it is down or stopping; nil while it is up.
     public private(set) var downSince: Int64? = 0
     /// True time when its last process ended.
@@ -126,7 +126,7 @@ public final class SimulatedBroker: SimulatedMachine {
     }
 
     /// Starts under another broker's name and id, at its own address.
-    public func start(as other: BrokerIdentity) {
+    package func start(as other: BrokerIdentity) {
         var renamed = identity
         (renamed.name, renamed.brokerID) = (other.name, other.brokerID)
         table = TopicTable(identity: renamed, limit: 10_000, wallTime: host.wallTime)

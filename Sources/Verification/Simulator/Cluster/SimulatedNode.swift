@@ -17,9 +17,9 @@ public final class SimulatedNode: SimulatedMachine {
     /// Where brokers and clients connect.
     public let address: Address
     /// The running process; nil while it is down.
-    public private(set) var node: NameServerNode?
+    package private(set) var node: NameServerNode?
     /// The same production code in stock mode, fed with the same bytes.
-    public private(set) var shadow: NameServerNode?
+    package private(set) var shadow: NameServerNode?
     /// Lives so far.
     public private(set) var starts = 0
     /// True time of the last start.
@@ -31,7 +31,7 @@ public final class SimulatedNode: SimulatedMachine {
         didSet { platform?.failsFileWrites = isDiskFull }
     }
     /// Changes what the process is told at its next starts; not its shadow.
-    public var adjust: ((inout NodeOptions) -> Void)?
+    package var adjust: ((inout NodeOptions) -> Void)?
 
     /// What is wrong with that.
     var mistake: Mistake?
@@ -56,7 +56,7 @@ public final class SimulatedNode: SimulatedMachine {
     private let makeOptions: (SimulatedNode, _ isShadow: Bool) -> NodeOptions
 
     /// A node that is down; `options` says at each start what it is told.
-    public init(
+    package init(
         index: Int, on host: Host, seed: UInt64, hasShadow: Bool = false,
         options: @escaping (SimulatedNode, _ isShadow: Bool) -> NodeOptions
     ) {
@@ -197,14 +197,15 @@ public final class SimulatedNode: SimulatedMachine {
 
 extension SimulatedNode {
     /// The options of a node with the default settings and without gossip.
-    public func options(scan: Duration, properties text: PropertiesText = PropertiesText()) -> NodeOptions {
+    package func options(scan: Duration, properties text: PropertiesText = PropertiesText()) -> NodeOptions {
         var setup = NodeSetup(name: host.name)
         setup.timings.scan = scan
         return options(setup, properties: text, peers: [])
     }
 
     /// The default options for gossip with these peers, whose hosts are names or addresses.
-    public func gossip(_ mode: GossipMode, label: String, with peers: [(name: String, host: String)]) -> GossipOptions {
+    package func gossip(_ mode: GossipMode, label: String, with peers: [(name: String, host: String)]) -> GossipOptions
+    {
         var setup = NodeSetup(name: host.name)
         (setup.gossip.mode, setup.gossip.label) = (GossipConfiguration.Mode(mode), label)
         return gossip(setup, with: peers)

@@ -6,7 +6,7 @@ import NameServerNode
 import Remoting
 
 /// Something that a drawn world may have. Each seed has some and lacks the others, so that rare ones meet (swarm testing).
-public enum Trait: String, CaseIterable, Sendable {
+package enum Trait: String, CaseIterable, Sendable {
     // Of the brokers that stay who they are.
     case ownTimeouts, oldBrokers, lightHeartbeats, actingMasters, zones
     // Of nomads: how they register, and what they do.
@@ -84,7 +84,7 @@ public enum Trait: String, CaseIterable, Sendable {
     ]
 
     /// Whether it is one of those.
-    public var isOdd: Bool { Self.odd.contains(self) }
+    package var isOdd: Bool { Self.odd.contains(self) }
 
     /// RocketMQ's settings, and what they are where the trait is.
     static let properties: [(trait: Trait, value: Bool)] = [

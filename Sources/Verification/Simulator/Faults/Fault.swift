@@ -15,7 +15,7 @@ public enum Machine: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// Something that goes wrong, or that an operator does. Durations are in nanoseconds of true time.
-public enum Fault: Hashable, Sendable {
+package enum Fault: Hashable, Sendable {
     /// kill -9; starts again after a while, nil = not before healing.
     case kill(Machine, restartAfter: Int64?)
     /// No FIN, no reset; power comes back and the process starts after a while.
@@ -80,16 +80,16 @@ public enum Fault: Hashable, Sendable {
 }
 
 /// A fault with its time and its number in the schedule.
-public struct ScheduledFault: Hashable, Sendable, CustomStringConvertible {
+package struct ScheduledFault: Hashable, Sendable, CustomStringConvertible {
     /// Its number in the drawn schedule, from 1; stays when others are left out.
-    public var number: Int
+    package var number: Int
     /// True time.
-    public var time: Int64
+    package var time: Int64
     /// What happens.
-    public var fault: Fault
+    package var fault: Fault
 
     /// One line: `#3 at 12.5s: b-1 loses power for 40.0s`.
-    public var description: String { "#\(number) at \(seconds(time)): \(fault)" }
+    package var description: String { "#\(number) at \(seconds(time)): \(fault)" }
 }
 
 /// `12.5s`.
@@ -100,7 +100,7 @@ func seconds(_ nanoseconds: Int64) -> String {
 
 extension Fault: CustomStringConvertible {
     /// A clause for the schedule.
-    public var description: String {
+    package var description: String {
         switch self {
         case .kill(let who, let after): "kill -9 \(who)\(Fault.back(after))"
         case .powerLoss(let who, let after): "\(who) loses power\(Fault.back(after))"

@@ -1,7 +1,7 @@
 import Basics
 
 /// Makes faults happen to a cluster and ends them, at the latest when everything heals.
-public final class FaultInjector {
+package final class FaultInjector {
     private unowned let cluster: Cluster
     /// What ends the faults that last, by a running number.
     private var ends: [(number: Int, end: () -> Void)] = []
@@ -9,14 +9,14 @@ public final class FaultInjector {
     private var isHealed = false
 
     /// Injects into `cluster`.
-    public init(_ cluster: Cluster) { self.cluster = cluster }
+    package init(_ cluster: Cluster) { self.cluster = cluster }
 
     private var world: World { cluster.world }
 
     private func host(_ machine: Machine) -> Host { cluster[machine].host }
 
     /// Plans every fault of a schedule.
-    public func plan(_ schedule: [ScheduledFault]) {
+    package func plan(_ schedule: [ScheduledFault]) {
         for item in schedule {
             world.at(item.time) { [weak self] in
                 guard let self, !isHealed else { return }
@@ -27,7 +27,7 @@ public final class FaultInjector {
     }
 
     /// Ends every fault, and starts what is down.
-    public func heal() {
+    package func heal() {
         isHealed = true
         let due = ends
         ends = []
@@ -54,7 +54,7 @@ public final class FaultInjector {
     }
 
     /// Makes one fault happen now.
-    public func apply(_ fault: Fault) {
+    package func apply(_ fault: Fault) {
         switch fault {
         case .kill(let who, let after):
             if host(who).pause == .process { cluster.truth.didResume(host(who)) }

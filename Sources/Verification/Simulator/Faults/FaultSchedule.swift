@@ -2,7 +2,7 @@ import Basics
 import GossipCore
 
 /// Draws what goes wrong, and when, from a seed.
-public struct FaultSchedule {
+package struct FaultSchedule {
     private var random: SeededGenerator
     private let options: ClusterOptions
     private let end: Int64
@@ -11,7 +11,7 @@ public struct FaultSchedule {
     ///
     /// Some runs are quiet and some are hostile, and some keep to few kinds of faults: the combinations that break
     /// things differ, and a run with everything at once hides many of them.
-    public static func drawn(_ options: ClusterOptions, duration: Duration) -> [ScheduledFault] {
+    package static func drawn(_ options: ClusterOptions, duration: Duration) -> [ScheduledFault] {
         var options = options
         options.traits.formUnion(options.removedTraits)
         var schedule = FaultSchedule(options, duration)

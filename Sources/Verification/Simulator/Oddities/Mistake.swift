@@ -3,7 +3,7 @@ import GossipCore
 import NameServerNode
 
 /// What is wrong in the configuration that a node is started with.
-public enum Mistake: CaseIterable, Sendable {
+package enum Mistake: CaseIterable, Sendable {
     /// It is not the cluster's: the node cannot take part.
     case label, key
     /// It says that it scans at another pace.

@@ -5,7 +5,7 @@ import Basics
 import GossipCore
 
 /// Something odd that befalls one node.
-public enum Oddity: Hashable, Sendable {
+package enum Oddity: Hashable, Sendable {
     /// Somebody comes to its gossip port who does not belong there.
     case visit(Visit)
     /// It runs with a wrong configuration, for so many nanoseconds.

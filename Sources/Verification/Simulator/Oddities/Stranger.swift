@@ -4,7 +4,7 @@ import NameServerNode
 import Platform
 
 /// Who comes to a gossip port without belonging there.
-public enum Visit: CaseIterable, Sendable {
+package enum Visit: CaseIterable, Sendable {
     /// A node under the name of a peer, of another cluster, with another key, or of a version yet to come.
     case otherLabel, otherKey, laterVersion
     /// A node of the cluster that nobody lists, or that has the name of the visited one.

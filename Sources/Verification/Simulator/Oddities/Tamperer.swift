@@ -6,7 +6,7 @@ import Oracle
 import Remoting
 
 /// What becomes of the files of a node's key-values while it is down.
-public enum Tampering: Hashable, Sendable {
+package enum Tampering: Hashable, Sendable {
     /// Somebody gives a key of `namespace` another value in kvConfig.json, or adds so many to the order of topics.
     case edit(key: Int), add(keys: Int)
     /// kvConfig.json is deleted, or cut short.

@@ -5,15 +5,15 @@ import NameServerNode
 // The scenarios of simulator.md: each is a script in virtual time, with what is expected of each mode.
 
 /// One scenario: what goes wrong, and what must come of it in each mode.
-public struct FaultScenario: Sendable {
+package struct FaultScenario: Sendable {
     /// Its number in simulator.md.
-    public let number: Int
+    package let number: Int
     /// A word for the command line.
-    public let name: String
+    package let name: String
     /// What goes wrong, in one line.
-    public let title: String
+    package let title: String
     /// What is scaled down, or left out; nil = nothing.
-    public let limits: String?
+    package let limits: String?
     let script: @Sendable (ScenarioRun) -> Void
 
     /// Plays it in one mode.
@@ -22,7 +22,7 @@ public struct FaultScenario: Sendable {
     ///   - isLong: at full size; otherwise small enough for a test.
     ///   - played: the mode that nodes really have, for tests of the expectations themselves; nil = the same.
     ///   - removesAsStock: whether brokers leave as Apache's NameServer has them leave, for comparisons with it.
-    public func run(
+    package func run(
         _ mode: GossipMode, seed: UInt64 = 1, isLong: Bool = false, as played: GossipMode? = nil,
         removesAsStock: Bool = false
     ) -> ScenarioResult {
@@ -33,24 +33,24 @@ public struct FaultScenario: Sendable {
     }
 
     /// All of them, in order.
-    public static let all: [FaultScenario] =
+    package static let all: [FaultScenario] =
         (brokerScenarios + departureScenarios + restartScenarios + clockScenarios + contentScenarios
         + hostileScenarios + scaleScenarios).sorted { $0.number < $1.number }
 }
 
 extension FaultScenario: CustomStringConvertible {
     /// `4 cut-link`.
-    public var description: String { "\(number) \(name)" }
+    package var description: String { "\(number) \(name)" }
 }
 
 /// What one scenario showed in one mode.
-public struct ScenarioResult: Sendable {
+package struct ScenarioResult: Sendable {
     /// The numbers.
-    public var measures: ScenarioMeasures
+    package var measures: ScenarioMeasures
     /// What else was seen, a line each.
-    public var notes: [String]
+    package var notes: [String]
     /// What was expected and did not happen; empty = all did.
-    public var failures: [String]
+    package var failures: [String]
 }
 
 /// One scenario being played in one mode: several stages may follow each other.

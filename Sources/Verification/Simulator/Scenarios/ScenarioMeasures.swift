@@ -1,30 +1,30 @@
 import Basics
 
 /// What was measured over one scenario.
-public struct ScenarioMeasures: Hashable, Sendable {
+package struct ScenarioMeasures: Hashable, Sendable {
     /// From the fault, or from the last heartbeat where that is named, to the first alarm; nil = no alarm.
-    public var detection: Double?
+    package var detection: Double?
     /// Broker-seconds for which a running node did not serve a broker that some node had heard within its timeout.
-    public var falseEviction = 0.0
+    package var falseEviction = 0.0
     /// Broker-seconds for which a node served a broker that no node had heard for timeout, scan and a second.
-    public var zombie = 0.0
+    package var zombie = 0.0
     /// The longest time, in seconds, for which a node that served a living broker before did not serve it.
-    public var routeGap = 0.0
+    package var routeGap = 0.0
     /// Route requests for topics of living brokers that were answered with "topic does not exist".
-    public var topicNotExist = 0
+    package var topicNotExist = 0
     /// Those answered with "name server not ready".
-    public var notReady = 0
+    package var notReady = 0
     /// Those answered with a route.
-    public var routes = 0
+    package var routes = 0
     /// Alarms: warnings that two nodes differ.
-    public var alarms = 0
+    package var alarms = 0
     /// Bytes of gossip frames that nodes sent.
-    public var gossipBytes = 0
+    package var gossipBytes = 0
     /// Periods (seconds) from the end of the fault until all nodes agree; nil = not measured, or never.
-    public var periodsToConverge: Double?
+    package var periodsToConverge: Double?
 
     /// Nothing yet.
-    public init() {}
+    package init() {}
 
     /// Takes another part of the same scenario in: sums where sums mean something, otherwise the worse one.
     mutating func merge(_ other: ScenarioMeasures) {
@@ -45,7 +45,7 @@ public struct ScenarioMeasures: Hashable, Sendable {
     }
 
     /// Each with its name and unit, in the order above; what was not measured is a dash.
-    public var named: [(name: String, value: String)] {
+    package var named: [(name: String, value: String)] {
         func text(_ value: Double?) -> String { value.map { oneDecimal($0) } ?? "-" }
         return [
             ("detection s", text(detection)), ("false-eviction broker-s", text(falseEviction)),

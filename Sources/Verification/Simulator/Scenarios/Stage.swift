@@ -7,20 +7,20 @@ import Remoting
 import RemotingTransport
 
 /// One cluster on which a scenario is played, with eyes on it: alarms, samples of who is served, route requests.
-public final class Stage: ScriptedCluster {
+package final class Stage: ScriptedCluster {
     /// Warnings of all nodes, in order.
-    public private(set) var warnings: [LogLine] = []
+    package private(set) var warnings: [LogLine] = []
     /// Summed up so far.
-    public private(set) var measures = ScenarioMeasures()
+    package private(set) var measures = ScenarioMeasures()
     /// True time, in seconds, since when all nodes have agreed; nil = they do not.
-    public private(set) var agreedSince: Double?
+    package private(set) var agreedSince: Double?
     /// Answers to route requests, by node.
-    public private(set) var answers: [ScenarioMeasures]
+    package private(set) var answers: [ScenarioMeasures]
     /// True time, in seconds, when each node first became ready in its present life; nil = not yet.
-    public private(set) var readyAt: [Double?]
+    package private(set) var readyAt: [Double?]
 
     /// True time, in seconds, from which on something counts.
-    public private(set) var countsFrom = Double.infinity
+    package private(set) var countsFrom = Double.infinity
     /// After how many samples routes are asked for and the nodes' agreement is looked at: a second, by default.
     var stride = 4
     /// True time, in seconds, between two samples.
@@ -31,7 +31,7 @@ public final class Stage: ScriptedCluster {
     private var samples = 0
 
     /// Begins to look at once.
-    public override init(_ options: ClusterOptions, prepare: (Cluster) -> Void = { _ in }) {
+    package override init(_ options: ClusterOptions, prepare: (Cluster) -> Void = { _ in }) {
         answers = Array(repeating: ScenarioMeasures(), count: options.nodes)
         readyAt = Array(repeating: nil, count: options.nodes)
         bytes = Array(repeating: (0, 0, 0), count: options.nodes)

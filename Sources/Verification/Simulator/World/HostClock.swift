@@ -3,33 +3,33 @@ import Basics
 /// One machine's monotonic clock as a function of true time: a line, bent whenever its rate changes.
 ///
 /// A frozen clock stands still (a paused virtual machine); production code calls a reading an `Instant`.
-public struct HostClock: Sendable {
+package struct HostClock: Sendable {
     /// True time of the last bend, in nanoseconds.
     private var bentAt: Int64 = 0
     /// The reading at the last bend.
     private var readingAtBend: Int64
     /// How much faster than true time it runs, in parts per million; -1,000,000 < rate.
-    public private(set) var driftPPM: Int64
+    package private(set) var driftPPM: Int64
     /// Whether it stands still.
-    public private(set) var isFrozen = false
+    package private(set) var isFrozen = false
 
     private static let million: Int64 = 1_000_000
 
     /// Reads `origin` at true time 0.
-    public init(origin: Int64, driftPPM: Int64) {
+    package init(origin: Int64, driftPPM: Int64) {
         readingAtBend = origin
         self.driftPPM = driftPPM
     }
 
     /// What the clock shows.
-    public func reading(at trueTime: Int64) -> Instant {
+    package func reading(at trueTime: Int64) -> Instant {
         if isFrozen { return Instant(nanoseconds: readingAtBend) }
         let elapsed = trueTime - bentAt
         return Instant(nanoseconds: readingAtBend + elapsed + elapsed * driftPPM / HostClock.million)
     }
 
     /// The first true time from `now` on at which the clock shows `instant` or more; `Int64.max` = never as things stand.
-    public func trueTime(of instant: Instant, now: Int64) -> Int64 {
+    package func trueTime(of instant: Instant, now: Int64) -> Int64 {
         if instant <= reading(at: now) { return now }
         if isFrozen || instant == .distantFuture { return .max }
         let wanted = instant.nanoseconds - readingAtBend
@@ -45,13 +45,13 @@ public struct HostClock: Sendable {
     }
 
     /// From now on the clock runs at another rate.
-    public mutating func setDrift(ppm: Int64, at trueTime: Int64) {
+    package mutating func setDrift(ppm: Int64, at trueTime: Int64) {
         bend(at: trueTime)
         driftPPM = ppm
     }
 
     /// From now on the clock stands still, or runs again.
-    public mutating func setFrozen(_ frozen: Bool, at trueTime: Int64) {
+    package mutating func setFrozen(_ frozen: Bool, at trueTime: Int64) {
         bend(at: trueTime)
         isFrozen = frozen
     }

@@ -1,17 +1,17 @@
 /// Two results of an experiment, figure by figure: two seeds, live against simulated, before and after a change.
-public struct ResultComparison: Sendable {
+package struct ResultComparison: Sendable {
     /// A figure of one arm that both results ran.
-    public struct Row: Hashable, Sendable {
+    package struct Row: Hashable, Sendable {
         /// Which.
-        public var figure: Figure
+        package var figure: Figure
         /// Where.
-        public var arm: Arm
+        package var arm: Arm
         /// In the first result, of several runs the median; nil when it has no value there.
-        public var first: Double?
+        package var first: Double?
         /// In the second.
-        public var second: Double?
+        package var second: Double?
         /// By how much the second exceeds the first; nil if a run has no value.
-        public var difference: Difference?
+        package var difference: Difference?
         /// How a model distorts the figure in one of the results, or that their releases define it differently.
         package var distortion: String?
         /// See `FigureValue.isLowerBound`.
@@ -25,64 +25,64 @@ public struct ResultComparison: Sendable {
         }
 
         /// Whether the runs of both differ by more than chance; nil where the difference has no interval.
-        public var differs: Bool? { difference?.isMoreThanChance }
+        package var differs: Bool? { difference?.isMoreThanChance }
 
         /// Whether both values are shown alike, and their difference may be chance.
         var looksEqual: Bool { texts[0] == texts[1] && differs != true }
 
         /// How many times the first value the second is; nil where one is missing or a lower bound, or only the first is nothing. 1 where both are 0.
-        public var ratio: Double? {
+        package var ratio: Double? {
             guard let first, let second, !firstIsLowerBound, !secondIsLowerBound else { return nil }
             if first == second { return 1 }
             return first == 0 ? nil : second / first
         }
 
         /// `×1.25`; `=` where nothing differs, `≈` where that may be chance, `–` where there is no ratio.
-        public var ratioText: String {
+        package var ratioText: String {
             if ratio == 1 { return "=" }
             return (differs == false ? "≈ " : "") + (ratio.map { "×" + ReportText.number($0) } ?? "–")
         }
     }
 
     /// A check that came out differently in one arm.
-    public struct VerdictDifference: Hashable, Sendable {
+    package struct VerdictDifference: Hashable, Sendable {
         /// As written.
-        public var check: String
+        package var check: String
         /// Where.
-        public var arm: Arm
+        package var arm: Arm
         /// Whether it held in the first result.
-        public var first: Bool
+        package var first: Bool
         /// And in the second.
-        public var second: Bool
+        package var second: Bool
         /// Whether the one that did not pass is unknown.
         var isUnknown = false
     }
 
     /// Something about the runs themselves that is not the same.
-    public struct SettingDifference: Hashable, Sendable {
+    package struct SettingDifference: Hashable, Sendable {
         /// `seed`.
-        public var what: String
+        package var what: String
         /// In the first result; empty where it has nothing of it.
-        public var first: String
+        package var first: String
         /// In the second.
-        public var second: String
+        package var second: String
     }
 
     /// What the first result is called.
-    public let firstName: String
+    package let firstName: String
     /// What the second is called.
-    public let secondName: String
+    package let secondName: String
     /// For each arm in both, the figures that have a value in one of them, in the order of `Figure`.
-    public let rows: [Row]
+    package let rows: [Row]
     /// Checks in both with different outcomes.
-    public let verdicts: [VerdictDifference]
+    package let verdicts: [VerdictDifference]
     /// What else differs.
-    public let settings: [SettingDifference]
+    package let settings: [SettingDifference]
 
     /// Compares each arm that both results have. Results with one arm each are compared even if those arms differ.
     ///
     /// - Parameter names: what to call them, such as their directories; by default `A` and `B`.
-    public init(_ first: ExperimentResult, _ second: ExperimentResult, names: (String, String) = ("A", "B")) {
+    package init(_ first: ExperimentResult, _ second: ExperimentResult, names: (String, String) = ("A", "B")) {
         (firstName, secondName) = names
         let (own, others) = (first.arms.map(\.arm), second.arms.map(\.arm))
         let pairs =
@@ -106,7 +106,7 @@ public struct ResultComparison: Sendable {
     }
 
     /// Compares two arms of one result.
-    public init(_ first: Arm, _ second: Arm, of result: ExperimentResult) {
+    package init(_ first: Arm, _ second: Arm, of result: ExperimentResult) {
         (firstName, secondName) = (first.rawValue, second.rawValue)
         rows = Figure.allCases.compactMap { Row($0, first, of: result, second, of: result) }
         (verdicts, settings) = ([], [])

@@ -14,7 +14,7 @@ import Remoting
 /// - `runs.csv`, where there were several runs: a line for each run, arm and figure, with no value where it does not apply; the same
 ///   stands under `runs` in results.json.
 /// - `scenario.yaml`, the file as it was written, `report.html`, and `timeline-ARM.svg`.
-public enum ResultFiles {
+package enum ResultFiles {
     /// What a results.json may hold: a hundred times what the largest scenario gives.
     static let maximumResultBytes = 16 << 20
     /// What a history may hold: some five million events, about what fits into memory beside their report.
@@ -24,14 +24,14 @@ public enum ResultFiles {
     static let reportName = "report.html"
     static let runsName = "runs.csv"
     /// The copy of the scenario.
-    public static let scenarioName = "scenario.yaml"
+    package static let scenarioName = "scenario.yaml"
     static func historyName(_ arm: Arm) -> String { "history-\(arm.rawValue).jsonl" }
     static func timelineName(_ arm: Arm) -> String { "timeline-\(arm.rawValue).svg" }
 
     /// Writes all files, and makes the directory where it is missing. An earlier result moves to `earlier/N` there.
     ///
     /// - Throws: with the file's path and what the system said.
-    public static func write(_ result: ExperimentResult, into directory: String) throws(ExperimentError) {
+    package static func write(_ result: ExperimentResult, into directory: String) throws(ExperimentError) {
         _ = try publish(result, in: directory)
     }
 
@@ -93,7 +93,7 @@ public enum ResultFiles {
     ///
     /// - Parameter directory: the directory, or the path of the results.json in it.
     /// - Throws: with file and reason, and in a history the line, when something is missing, too large, or not as `write` writes it.
-    public static func read(_ directory: String) throws(ExperimentError) -> ExperimentResult {
+    package static func read(_ directory: String) throws(ExperimentError) -> ExperimentResult {
         var directory = directory
         if directory.hasSuffix("/" + resultName) { directory.removeLast(resultName.utf8.count + 1) }
         if directory == resultName { directory = "." }

@@ -6,7 +6,7 @@ extension LearnedReplica {
 }
 
 /// What `NameServer.learn` did with a registration. Nothing has changed unless it is `learned`.
-public enum LearnOutcome: Hashable, Sendable, CaseIterable {
+package enum LearnOutcome: Hashable, Sendable, CaseIterable {
     /// It is served from now on; whatever was learned of the same replica before is replaced.
     case learned
     /// The replica has a first-hand entry, and the learned registration may not replace it.
@@ -25,7 +25,7 @@ public enum LearnOutcome: Hashable, Sendable, CaseIterable {
 }
 
 /// Why the registry has dropped a learned replica without a request from the gossip layer.
-public enum LearnedDrop: String, Hashable, Sendable, CaseIterable {
+package enum LearnedDrop: String, Hashable, Sendable, CaseIterable {
     /// Its broker registered here, or another replica took its place in the group first-hand.
     case heardFirstHand = "it is now registered with this node"
     /// `usableUntil` has passed.

@@ -1,5 +1,5 @@
 /// Something that must hold after every step (simulator.md). A class: some remember what they saw.
-public protocol Invariant: AnyObject {
+package protocol Invariant: AnyObject {
     /// Its number in simulator.md; 0 for those of the simulator itself.
     var number: Int { get }
     /// A few words.
@@ -14,9 +14,9 @@ public protocol Invariant: AnyObject {
 
 extension Invariant {
     /// Most have nothing to say at the end.
-    public func checkAfterHealing(_ cluster: Cluster) -> String? { nil }
+    package func checkAfterHealing(_ cluster: Cluster) -> String? { nil }
     /// And some only then.
-    public func check(_ cluster: Cluster, node: SimulatedNode?) -> String? { nil }
+    package func check(_ cluster: Cluster, node: SimulatedNode?) -> String? { nil }
 }
 
 /// The base of the invariants that need gossip.
@@ -37,16 +37,16 @@ class GossipChecks: GossipCheck {
 }
 
 /// A broken invariant.
-public struct Violation: Hashable, Sendable, CustomStringConvertible {
+package struct Violation: Hashable, Sendable, CustomStringConvertible {
     /// Of the invariant.
-    public var number: Int
+    package var number: Int
     /// Of the invariant.
-    public var name: String
+    package var name: String
     /// True time.
-    public var time: Int64
+    package var time: Int64
     /// What was seen.
-    public var text: String
+    package var text: String
 
     /// One line.
-    public var description: String { "invariant \(number) (\(name)) at \(seconds(time)): \(text)" }
+    package var description: String { "invariant \(number) (\(name)) at \(seconds(time)): \(text)" }
 }
