@@ -123,7 +123,8 @@ import Testing
 
     @Test func withoutATopicADrainedMasterDoesNotPage() throws {
         for drained in ["b", "c"] {
-            _ = try open(problems: #""drained":[{"name":"\#(drained)","isForced":false}]"#) {
+            let obstacles = #""obstacles":[{"broker":"\#(drained)","kind":"drained"}]"#
+            _ = try open(problems: #""drained":[{"name":"\#(drained)","isForced":false}],\#(obstacles)"#) {
                 $0.brokerDatas[0].brokerAddrs[0] = "10.0.0.2:1"
             }
             #expect(try site.examine(.producer(of: [])).clientFails == (drained != "b"))
