@@ -1,3 +1,4 @@
+import Basics
 import GossipCore
 import Simulator
 import TestTraits
