@@ -38,7 +38,7 @@ extension Frame {
     ///
     /// - Parameter limit: the largest whole frame in bytes.
     /// - Throws: `.frameLength`, `.serializeType`, `.headerSize`: the connection must be closed without an answer.
-    @usableFromInline package static func first(
+    public static func first(
         in bytes: UnsafeRawBufferPointer, limit: Int = FrameLimits.frameBytes
     ) throws(RemotingError) -> FrameResult {
         guard bytes.count >= 4 else { return .incomplete(needed: prefixBytes) }
