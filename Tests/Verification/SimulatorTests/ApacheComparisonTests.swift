@@ -137,7 +137,9 @@ struct ApacheComparisonTests {
 
     /// A row that no run needs would only hide faults.
     @Test(.slow) func everyIntendedDifferenceOccurs() {
-        let runs = [99, 173, 831, 31_000_132].map { options(.protect, seed: $0) } + [options(.replicate, seed: 153)]
+        let runs =
+            [99, 173, 831, 31_000_132].map { options(.protect, seed: $0) }
+            + [127, 153].map { options(.replicate, seed: $0) }
         let results = runs.map { Simulation($0).run() }
         #expect(results.compactMap(\.violation) == [])
         #expect(Set(IntendedDifference.allCases).subtracting(results.flatMap(\.differences)) == [])
