@@ -123,6 +123,12 @@ import Testing
         #expect(stored.fields?["value"] == value)
     }
 
+    @Test func checkDoesNotApproveAPipe() throws {
+        let line = "echo 'nodes: garbage [' | '\(hearsay)' check /dev/stdin"
+        let result = try outcome(try NodeProcess("/bin/sh", arguments: ["-c", line]))
+        #expect(result.status == .exit(2) && result.text.contains("is a pipe"), "\(result)")
+    }
+
     @Test func aBrokerNameCannotSteerTheTerminal() throws {
         let node = try NameServerProcess()
         let broker = try node.connect()

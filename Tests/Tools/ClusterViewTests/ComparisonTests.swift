@@ -221,7 +221,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
         #expect(difference.text == "ns-1: 'a:8'; ns-2: none")
         #expect(
             difference.advice
-                == "to set it everywhere, hearsay admin kv put ORDER_TOPIC_CONFIG T a:8 -n 10.0.1.2:9876; "
+                == "to set it everywhere, hearsay admin kv put ORDER_TOPIC_CONFIG T a:8 -n '10.0.1.1:9876;10.0.1.2:9876'; "
                 + "if it was deleted on purpose, hearsay admin kv delete on the others")
     }
 

@@ -112,7 +112,7 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         #expect(found[0].text == "the write permission of a is wiped at ns-2 and not at ns-1 and ns-3, for 2 topics")
         #expect(
             found[0].advice
-                == "to wipe it everywhere, hearsay admin perm wipe a -n '10.0.1.1:9876;10.0.1.3:9876'; "
+                == "to wipe it everywhere, hearsay admin perm wipe a -n '10.0.1.2:9876;10.0.1.1:9876;10.0.1.3:9876'; "
                 + "to undo it, hearsay admin perm add a -n '10.0.1.2:9876;10.0.1.1:9876;10.0.1.3:9876'")
     }
 

@@ -44,6 +44,11 @@ struct CheckCommand: ParsableCommand {
             let hasOnlyOverrides = !overrides.values.isEmpty && access(usual, F_OK) != 0
             if file == nil, overrides["peers"] != nil || hasOnlyOverrides { return try checkProperties(nil, overrides) }
             let file = file ?? usual
+            var status = stat()
+            // The file is read several times, and a pipe would be empty from the second time on.
+            if stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFIFO {
+                throw ConfigurationFailure("\(file) is a pipe; save its content in a file, and check that")
+            }
             try PropertiesFile.isOne(file) == true ? checkProperties(file, overrides) : checkCluster(file, overrides)
         } catch let errors as ConfigurationErrors {
             lines(of: "\(errors)").forEach(printError)

@@ -47,7 +47,8 @@ extension ClusterComparison {
     ) -> String {
         let values = sides.compactMap(\.value)
         let decision = values.count == 1 ? "to set it everywhere, " : "decide which value is right; to set the first, "
-        let targets = sides.dropFirst().flatMap(\.members).map(\.address.description).joined(separator: ";")
+        // A change that leaves out a node exits with 1, even if that node has the value.
+        let targets = sides.flatMap(\.members).addressList
         let put = ShellCommand("hearsay admin kv put", [namespace, key, values[0]], options: ["-n", targets])
         let delete =
             sides.contains { $0.value == nil }

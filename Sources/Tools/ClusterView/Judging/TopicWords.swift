@@ -127,7 +127,7 @@ struct TopicWords {
             .permission, broker,
             "the write permission of \(broker) is wiped at \(enumeration(wiped.map(\.name))) and not at \(enumeration(open.map(\.name))), "
                 + "for \(counted(topics.count, "topic"))",
-            "to wipe it everywhere, \(command("hearsay admin perm wipe", .text(broker), at: open)); "
+            "to wipe it everywhere, \(command("hearsay admin perm wipe", .text(broker), at: wiped + open)); "
                 + "to undo it, \(command("hearsay admin perm add", .text(broker), at: wiped + open))",
             since: told.min())
     }
