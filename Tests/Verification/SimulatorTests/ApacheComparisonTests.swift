@@ -137,9 +137,12 @@ struct ApacheComparisonTests {
 
     /// A row that no run needs would only hide faults.
     @Test(.slow) func everyIntendedDifferenceOccurs() {
-        let runs =
-            [99, 173, 831, 31_000_132].map { options(.protect, seed: $0) }
-            + [127, 153].map { options(.replicate, seed: $0) }
+        // This seed gives `restartedBroker` only with the traits that `drawPlainWorld` removes.
+        var restart = ClusterOptions(seed: 127)
+        restart.mode = .replicate
+        restart.drawWorld()
+        var runs = [99, 173, 831, 31_000_132].map { options(.protect, seed: $0) }
+        runs += [options(.replicate, seed: 153), SimulationOptions(cluster: restart)]
         let results = runs.map { Simulation($0).run() }
         #expect(results.compactMap(\.violation) == [])
         #expect(Set(IntendedDifference.allCases).subtracting(results.flatMap(\.differences)) == [])
