@@ -146,7 +146,7 @@ final class DepartureChecks: GossipChecks, Invariant {
     }
 }
 
-/// 8, of what must be done: a goodbye that one node hears while all compare is known to all within 5 s.
+/// Invariant 8: while all nodes compare, an unregistration at one node is known to all within 5 s.
 final class GoodbyesArrive: GossipCheck, Invariant {
     let number = 8
     let name = "unregistration lasts"
