@@ -148,7 +148,7 @@ package struct NameServer: ~Copyable {
             changeWritePermission(header, grants: false, arrival, &output, &directives)
         case RequestCode.addWritePermOfBroker:
             changeWritePermission(header, grants: true, arrival, &output, &directives)
-        case RequestCode.deleteTopicInNameServer: deleteTopic(header, arrival, &output, &directives)
+        case RequestCode.deleteTopicInNameServer: try deleteTopic(header, arrival, &output, &directives)
         case RequestCode.registerTopicInNameServer: try registerTopic(header, body, arrival, &output, &directives)
         case RequestCode.getSystemTopicListFromNameServer: responder.answerSystemTopics(arrival, registry, &output)
         case RequestCode.getAllTopicListFromNameServer, RequestCode.getTopicsByCluster, RequestCode.getUnitTopicList,

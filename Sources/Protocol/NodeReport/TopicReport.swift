@@ -21,6 +21,8 @@ package struct TopicReport: Codable, Hashable, Sendable {
         package var unrouted: String?
         /// Since the newest of them became writable. An older deletion does not explain the outage.
         package var openedMillis: Int64?
+        /// True for `droppedTopics` if the routes of `topics` lead no sends to the group.
+        package var isClosed: Bool?
 
         package init(_ problem: Problem, broker: String, topics: [String], count: Int, sinceMillis: Int64?) {
             (self.problem, self.broker) = (EventCause(rawValue: problem.rawValue), broker)

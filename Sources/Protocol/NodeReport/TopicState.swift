@@ -34,6 +34,11 @@ package struct TopicState: Codable, Sendable {
     package var hasLostBrokers: Bool?
     /// The groups that take or took its sends, lost ones included. Nil unless they were asked for and the node remembers all.
     package var groups: [String]?
+    /// The groups whose master lacks the topic, and whose queues the node has made read-only without an operator's order.
+    /// They take sends again as soon as the topic is created there. Nil for none.
+    package var closedGroups: [String]?
+    /// True if the request has `QueueDeletion.abilityField`.
+    package var deletesQueues: Bool?
 
     package init(uptimeMillis: Int64) { self.uptimeMillis = uptimeMillis }
 

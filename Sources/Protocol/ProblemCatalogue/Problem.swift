@@ -70,7 +70,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{number} 个 Topic 无法写入（{topics*}）：没有[ {subject} 的] Master 向 {nodes*} 注册它们"),
                 advice: Text.repairByHand(
                     "the master runs without them; if it has lost its store", "Master 正在运行，但没有这些 Topic。如果其存储已丢失"
-                ).withIdleTopics.orDelete.ending(),
+                ).withIdleTopics.orDeleteQueues.orDelete.ending(),
                 several: Text(
                     "[{number} ]topics cannot be written[ ({topics*})]: the masters of {count} broker groups run without them",
                     "[{number} 个 ]Topic 无法写入[（{topics*}）]：{count} 个 Broker 组的 Master 正在运行，但没有这些 Topic"),
@@ -122,13 +122,13 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
         case .droppedTopics:
             Entry(
                 sentence: Text(
-                    "the master of {subject} no longer has {number} {number|topic|topics} ({topics*}), so sends to it fail",
-                    "{subject} 的 Master 上已没有 {number} 个 Topic（{topics*}），路由到该 Master 的消息会发送失败"),
-                advice: Text.repairBySpread("if it has lost its store", "如果其存储已丢失").withIdleTopics.orRestart.orDelete
-                    .ending(),
+                    "the master of {subject} no longer has {number} {number|topic|topics} ({topics*}), but routes still list {number|it|them} there",
+                    "{subject} 的 Master 上已没有 {number} 个 Topic（{topics*}），但路由中仍有这些队列"),
+                advice: Text.repairBySpread("if it has lost its store", "如果其存储已丢失").withIdleTopics.orDeleteQueues
+                    .orDelete.ending(),
                 several: Text(
-                    "the masters of {count} broker groups no longer have[ {number}] topics[ ({topics*})], so sends to them fail",
-                    "{count} 个 Broker 组的 Master 上已没有[ {number} 个] Topic[（{topics*}）]，路由到这些 Master 的消息会发送失败"),
+                    "the masters of {count} broker groups no longer have[ {number}] topics[ ({topics*})], but routes still list them there",
+                    "{count} 个 Broker 组的 Master 上已没有[ {number} 个] Topic[（{topics*}）]，但路由中仍有这些队列"),
                 adviceForSeveral: Text.repairBySpread(Text.lostStores.english, Text.lostStores.chinese).withIdleTopics
                     .ending(with: Self.commandsOfSpread))
         case .lostTopics:
@@ -953,10 +953,13 @@ extension Problem.Text {
             chinese + "此列表不含无人使用的 Topic；hearsay doctor <TOPIC> 可给出任一 Topic 适用的修复命令。")
     }
 
-    fileprivate var orRestart: Self {
+    /// The price comes before the command.
+    package var orDeleteQueues: Self {
         Self(
-            english + ". If the topics were removed there on purpose, restart the NameServers one at a time",
-            chinese + "如果是有意移除，请逐个重启 NameServer。")
+            english
+                + "[. If a topic was removed there on purpose, delete its queues from the routes. That cannot be undone, "
+                + "and nothing then warns of a lost store: {deletion}]",
+            chinese + "[如果某个 Topic 是有意从该 Master 移除的，请从路由中删除这些队列。此操作无法撤销，之后也不再有存储丢失的警告：{deletion}。]")
     }
 
     /// `argument` is set only for a topic without a route.

@@ -19,6 +19,8 @@ package struct Statement: Hashable, Sendable {
         case detail
         /// A line for a shell, which is not translated either.
         case commands
+        /// The command that deletes one broker group's queues of a topic.
+        case deletion
         /// A line of configuration to paste.
         case setting
         /// Flags, which are set by any value.

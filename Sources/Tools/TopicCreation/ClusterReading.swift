@@ -60,6 +60,8 @@ struct ClusterReading {
         hidingClosedQueues = survey.hidingClosedQueues
         let departures = try servers.departures(
             of: topics.filter { Array(holdings[$0, default: [:]].values).copies.isEmpty })
+        let closed = try servers.closedGroups(
+            of: topics.filter { !Array(holdings[$0, default: [:]].values).missing.isEmpty })
         let slaves = Dictionary(uniqueKeysWithValues: servers.groups.map { ($0.name, $0.slaves) })
         let clusters = Dictionary(uniqueKeysWithValues: servers.groups.map { ($0.name, $0.cluster) })
         return topics.map { topic in
@@ -70,7 +72,7 @@ struct ClusterReading {
                 name: topic, own: of(own: true), foreign: of(own: false), clusters: clusters,
                 routes: servers.routes[topic] ?? [],
                 hasOrderEntry: orderEntries[topic] ?? .success(false), departure: departures[topic],
-                cluster: request.cluster, nameServers: servers.list, slaves: slaves)
+                cluster: request.cluster, nameServers: servers.list, slaves: slaves, closedGroups: closed[topic] ?? [])
         }
     }
 

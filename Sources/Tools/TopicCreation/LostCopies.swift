@@ -32,11 +32,15 @@ extension TopicFacts {
             }
             return refusal("routes list it on \(listed(queues)), but no master has it", at: lost.map(\.brokerName))
         }
-        let routed = own.missing.map(\.name).filter(routesSends)
+        let routed = own.missing.map(\.name).filter { routesSends(to: $0) || closedGroups.contains($0) }
         if routed.isEmpty { return nil }
+        let finding =
+            routed.contains(where: routesSends)
+            ? "routes send producers to \(listed(routed)), where it is missing"
+            : "it is missing on \(listed(routed)). Routes would send producers there as soon as it is back"
         return Fault(
-            reason: "routes send producers to \(listed(routed)), where it is missing, and consumers would skip the "
-                + "first new messages. " + repair(spreads: reasonAgainstSpread == nil).advice("After a lost store"))
+            reason: "\(finding), and consumers would skip the first new messages. "
+                + repair(spreads: reasonAgainstSpread == nil).advice("After a lost store"))
     }
 
     func repair(spreads: Bool) -> StoreRepair {

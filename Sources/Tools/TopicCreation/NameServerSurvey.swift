@@ -162,6 +162,21 @@ struct NameServerSurvey {
         return found
     }
 
+    /// By topic: the `TopicState.closedGroups` of all nodes. It asks only about topics that have read-only queues.
+    func closedGroups(of topics: [String]) throws -> [String: Set<String>] {
+        let doubtful = topics.filter {
+            routes[$0, default: []].flatMap(\.queueDatas).contains { $0.perm & PermissionBits.write == 0 }
+        }
+        if doubtful.isEmpty || nodes.isEmpty { return [:] }
+        var found: [String: Set<String>] = [:]
+        for answers in try access.askNameServers(doubtful.map(TopicState.request), at: nodes.map(\.position)) {
+            for (topic, answer) in zip(doubtful, answers) {
+                found[topic, default: []].formUnion(answer.document(TopicState.self)?.closedGroups ?? [])
+            }
+        }
+        return found
+    }
+
     /// Whether each topic has an entry in ORDER_TOPIC_CONFIG. Routes usually omit it, and 4.x brokers do not keep `order`.
     func orderEntries(of topics: [String]) throws -> [String: Result<Bool, Fault>] {
         var entries: [String: Result<Bool, Fault>] = [:]

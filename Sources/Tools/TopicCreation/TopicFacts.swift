@@ -20,6 +20,8 @@ struct TopicFacts {
     var cluster: String?, nameServers: String?
     /// For advice: the addresses of the slaves, by broker group.
     var slaves: [String: [String]] = [:]
+    /// See `TopicState.closedGroups`.
+    var closedGroups: Set<String> = []
 
     var copies: [Copy] { (own + foreign).copies }
 

@@ -213,7 +213,9 @@ import Testing
         try client.call(318, body: "waitSecondsForService=7\ntls.server.keyPassword=secret\n").expectOK()
         #expect(try client.call(318, body: "kvConfigPath=/x").code == 16)
         #expect(try client.call(100).code == 1)
-        let found = lines(directory, 8)
+        #expect(
+            try client.call(216, ["hearsayTopic": "B", "brokerName": "broker-a", "hearsayChecks": "true"]).code == 1)
+        let found = lines(directory, 9)
         let expected = [
             #"event=audit key="a b=\"c\"\n" namespace=N request=PUT_KV_CONFIG result=0 value=\#(String(repeating: "x", count: 64))…"#,
             #"event=audit key=K namespace=N request=DELETE_KV_CONFIG result=0"#,
@@ -223,6 +225,7 @@ import Testing
             #"event=audit request=UPDATE_NAMESRV_CONFIG result=0 settings="waitSecondsForService=7 tls.server.keyPassword=(6 bytes)""#,
             #"event=audit request=UPDATE_NAMESRV_CONFIG result=16 settings="kvConfigPath=/x""#,
             #"event=audit request=PUT_KV_CONFIG result=1"#,
+            #"broker=broker-a checkOnly=true event=audit queuesOf=B request=DELETE_TOPIC_IN_NAMESRV result=1"#,
         ]
         #expect(found.count == expected.count)
         for (line, end) in zip(found, expected) {
@@ -230,7 +233,7 @@ import Testing
                 line.hasPrefix("2026-11-26T02:00:00.000Z notice ns-1 administration account=- address=127.0.0.1:"))
             #expect(line.hasSuffix(" " + end), "\(line)")
         }
-        #expect(try node.get("/metrics").text.contains(#"hearsay_audit_lines_total{result="written"} 8"#))
+        #expect(try node.get("/metrics").text.contains(#"hearsay_audit_lines_total{result="written"} 9"#))
     }
 
     @Test func whoWasRefusedIsWrittenDownUpToALimit() throws {

@@ -88,7 +88,7 @@ import Testing
             .subject: "NAME", .argument: "NAME", .count: "20", .node: "ns-1", .ours: "A", .theirs: "B", .nodes: "ns-2",
             .others: "ns-1, ns-3", .brokers: "broker-a, broker-b", .host: "10.0.0.5", .address: "10.0.0.5:1",
             .addresses: "10.0.0.6:1, 10.0.0.7:1", .number: "2", .seconds: "75", .detail: "ERROR", .refuses: "true",
-            .unforced: "true", .topics: "Orders, Payments", .commands: "COMMANDS",
+            .unforced: "true", .topics: "Orders, Payments", .commands: "COMMANDS", .deletion: "DELETION",
         ]
         var lines: [String] = []
         for problem in Problem.allCases {
@@ -118,6 +118,7 @@ import Testing
             values[.detail] = required(problem.one.sentence.english).contains("detail") ? "DETAIL" : nil
             values[.argument] = [.topicOutage, .droppedTopics].contains(problem.kind) ? "TOPIC" : "NAME"
             values[.commands] = "`\(problem == .droppedTopics ? Problem.commandsOfSpread : Problem.commandsByHand)`"
+            values[.deletion] = "`hearsay admin topic delete TOPIC --broker NAME`"
             // The ordinary message lacks "at NODE only", and a reader searches for that message.
             let forms = texts(problem).map { $0.english.replacing("[ at {nodes*} only]", with: "") }
             let cells = forms.map {

@@ -34,7 +34,17 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         #expect(found.map(\.row) == ["topic T on b ns-1|ns-2 -"])
         #expect(found[0].text == "ns-1 has it, ns-2 lacks it")
         // Both count as many topics: the node that heard a registration without this one is right.
-        #expect(found[0].advice.contains(/has registered at ns-2 without it.*on purpose, a restart of ns-1/))
+        #expect(found[0].advice.contains(/has registered at ns-2 without it.*on purpose, delete the queues/))
+        #expect(found[0].advice.contains(/cannot be undone: hearsay admin topic delete T --broker b -n '\S+;\S+'/))
+    }
+
+    /// The advice must not delete the whole topic.
+    @Test func queuesDeletedAtOneNode() {
+        let deletion = event(1, "topicDeleted", text: QueueDeletion.eventText(topic: "T", group: "b"), ago: 12_000)
+        let nodes = [ours(1, both), ours(2, both, events: [deletion])]
+        let found = rows(nodes, ["T": [queues(["a": (8, 8, 6), "b": (8, 8, 6)]), queues(["a": (8, 8, 6)])]])
+        #expect(found.map(\.row) == ["topic T on b ns-1|ns-2 12000"])
+        #expect(found[0].advice.contains(/^to finish that, .*hearsay admin topic delete T --broker b -n/))
     }
 
     @Test func aTopicDeletedAtOneNode() {

@@ -70,6 +70,19 @@ import TopicCreation
         #expect(!isNamed())
     }
 
+    @Test(.slow, arguments: [true, false]) func thePrintedDeletionEndsAllFindings(isShared: Bool) throws {
+        let person = try loseStore(beside: .plain) { isShared ? "shared" : "only-\($0.identity.name)" }
+        let (cluster, topic) = (person.cluster, person.cluster.topicsInUse[0])
+        for advice in [person.statusAdvice, person.doctorAdvice] {
+            let command = "warns of a lost store: hearsay admin topic delete \(topic) --broker g1"
+            #expect(advice.contains { $0.contains(command) }, "\(advice)")
+        }
+        cluster.administer(RequestCode.deleteTopicInNameServer, ["hearsayTopic": topic, "brokerName": "g1"])
+        if !isShared { cluster.topicsInUse = [] }
+        cluster.pass(seconds: 60)
+        #expect(person.statusAdvice + person.doctorAdvice == [])
+    }
+
     @Test(.slow) func aTopicWithoutARouteIsCreatedOnlyAfterItsDeletion() throws {
         let cluster = try loseStore(beside: .absent) { "only-\($0.identity.name)" }.cluster
         func problems() throws -> [String] {

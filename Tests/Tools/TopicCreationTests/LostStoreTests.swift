@@ -26,6 +26,18 @@ import TopicCreation
         #expect(problems.hasSuffix(commands) && problems.contains("stop no consumer") && !site.hasWrites, "\(problems)")
     }
 
+    /// A node has made the queues read-only by itself. That ends with the creation, so it does not replace the drain.
+    @Test(arguments: [false, true]) func queuesThatANodeHasClosedStillNeedTheDrain(spreads: Bool) throws {
+        a.put()
+        a.use()
+        b.staleTopic?.perm = 4
+        let state = #"{"uptimeMillis":1,"state":"writable","closedGroups":["b"]}"#
+        site.fixed[RequestCode.explainTopic] = Site.answer(0, Array(state.utf8))
+        let problems = try site.create { $0.spreads = spreads }
+        #expect(problems.contains("it is missing on b") && problems.contains("hearsay drain b --wait"), "\(problems)")
+        #expect(!site.hasWrites)
+    }
+
     @Test func underTheDrainOnlyASpreadCreatesIt() throws {
         a.put()
         a.use()

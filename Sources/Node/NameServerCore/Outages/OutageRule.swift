@@ -172,8 +172,8 @@ struct OutageRule {
     /// A master without the topic comes first, because nothing else reports it.
     private func partialCause(of topic: ShownTopic, _ node: borrowing NameServer) -> Cause? {
         var causes: [Cause] = []
-        for entry in node.route(of: topic, for: Audience()).entries
-        where entry.takesSends || entry.mark != nil && entry.queues.isWritable {
+        // Queues that the route shows as read-only, for whatever reason, still need their repair.
+        for entry in node.route(of: topic, for: Audience()).entries where entry.queues.isWritable {
             guard let obstacle = RouteResponder.obstacle(to: entry, of: topic, node.registry),
                 entry.takesSends || obstacle == .unregistered
             else { continue }

@@ -154,7 +154,9 @@ extension NameServer {
             }
             json.member("inUseCount", count)
             json.member("outages", unlessEmpty: topicOutages(now: now, wallTime: arrival.wallTime))
-            json.member("partialOutages", unlessEmpty: partialOutages(now: now, wallTime: arrival.wallTime))
+            json.member(
+                "partialOutages",
+                unlessEmpty: partialOutages(now: now, wallTime: arrival.wallTime).map { markedIfClosed($0) })
             let idle = topicScan.outages.values.filter {
                 $0.hasRoute && !$0.topic.withBytes { callers.isInUse($0, now: now) }
             }
@@ -175,6 +177,19 @@ extension NameServer {
             var room = TopicReport.listLimit
             if !names.isEmpty { json.member("groups", names) { encodeQueues(of: $1, room: &room, to: &$0) } }
         }
+    }
+
+    /// Sets `isClosed`.
+    private func markedIfClosed(_ outage: TopicReport.Outage) -> TopicReport.Outage {
+        guard outage.problem.problem == .droppedTopics else { return outage }
+        for name in outage.topics {
+            guard let topic = name.withBytes({ registry.routedTopic(named: $0) }) else { continue }
+            let entries = route(of: topic, for: Audience()).entries
+            if entries.contains(where: { $0.takesSends && $0.group.served.name == outage.broker }) { return outage }
+        }
+        var outage = outage
+        outage.isClosed = true
+        return outage
     }
 
     /// Adds a `TopicReport.Group`, unless the group is unknown or there is no room.

@@ -25,6 +25,8 @@ package struct TopicMemory: Sendable {
         /// Since when it has not worked.
         var stoppedAt: Int64?
 
+        var allGroups: [Group] { groups + (closedGroups ?? []) }
+
         /// Whether it has not worked for `retentionMillis`.
         func isOutdated(at wallTime: WallTime) -> Bool { wallTime.age(of: stoppedAt ?? .max) > retentionMillis }
 
@@ -102,12 +104,14 @@ package struct TopicMemory: Sendable {
         revision += 1
     }
 
-    /// An operator has deleted the topic in one cluster, or in all. The topic need not have a route.
-    mutating func delete(_ topic: String, in cluster: String?, at wallTime: WallTime) {
-        guard var record = topics[topic] ?? (deletedCount < Self.limit ? Record() : nil) else { return }
-        record.groups.removeAll { cluster == nil || $0.cluster == cluster }
-        record.closedGroups?.removeAll { cluster == nil || $0.cluster == cluster }
-        if record.groups.isEmpty, record.closedGroups?.isEmpty != false {
+    /// An operator has deleted the topic from some groups, or from all. The topic need not have a route.
+    ///
+    /// - Parameter keepsRoute: true if the topic must not count as deleted, even if its record names no other group.
+    mutating func delete(_ topic: String, keepsRoute: Bool, at wallTime: WallTime, from isCovered: (Group) -> Bool) {
+        guard var record = topics[topic] ?? (!keepsRoute && deletedCount < Self.limit ? Record() : nil) else { return }
+        record.groups.removeAll(where: isCovered)
+        record.closedGroups?.removeAll(where: isCovered)
+        if !keepsRoute, record.allGroups.isEmpty {
             record = Record(isDeleted: true, stoppedAt: wallTime.milliseconds)
             deletions.removeAll { $0.topic == topic }
             if deletions.count >= Self.deletionLimit { deletions.removeFirst() }

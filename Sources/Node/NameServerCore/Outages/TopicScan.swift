@@ -74,9 +74,12 @@ struct TopicScan {
         ordered.insert(group)
     }
 
-    mutating func noteDeletion(of topic: String, in cluster: String?, at wallTime: WallTime) {
+    /// See `TopicMemory.delete`.
+    mutating func noteDeletion(
+        of topic: String, keepsRoute: Bool = false, at wallTime: WallTime, from isCovered: (TopicMemory.Group) -> Bool
+    ) {
         forgetDependencies(of: topic, memory.topics[topic])
-        memory.delete(topic, in: cluster, at: wallTime)
+        memory.delete(topic, keepsRoute: keepsRoute, at: wallTime, from: isCovered)
         queue.add(topic)
     }
 

@@ -46,6 +46,10 @@ struct LapsedBroker {
             }
         }
     }
+
+    func has(topic: UnsafeRawBufferPointer) -> Bool {
+        body.topics.contains { body.withName(of: $0, topic.isSame(as:)) }
+    }
 }
 
 /// The brokers that have missed a short timeout of their own, until the default timeout ends. Usually there are none.
@@ -88,10 +92,10 @@ struct LapsedBrokers {
     }
 
     /// Applies 216, so that the topic does not return with a broker.
-    mutating func deleteTopic(_ topic: UnsafeRawBufferPointer, in cluster: UnsafeRawBufferPointer?) {
+    mutating func deleteTopic(_ topic: UnsafeRawBufferPointer, from isCovered: (RegistrationRequest) -> Bool) {
         for name in groups.keys {
             edit(name) { broker in
-                guard cluster?.isSame(as: broker.request.cluster) ?? true else { return }
+                guard isCovered(broker.request) else { return }
                 let body = broker.body
                 broker.body.topics.removeAll { body.withName(of: $0, topic.isSame(as:)) }
                 if broker.body.topics.count < body.topics.count { broker.isAdministered = true }

@@ -1,6 +1,7 @@
 // What operators change in the topics of registered brokers: 216 and 217 (protocol.md 2.15, 2.16).
 
 import Basics
+import NodeReport
 import Remoting
 
 extension BrokerRegistry {
@@ -9,7 +10,7 @@ extension BrokerRegistry {
         _ name: UnsafeRawBufferPointer, in cluster: UnsafeRawBufferPointer?, _ arrival: Arrival,
         _ directives: inout [Directive]
     ) {
-        lapsed.deleteTopic(name, in: cluster)
+        lapsed.deleteTopic(name) { cluster?.isSame(as: $0.cluster) ?? true }
         deleteLearnedTopic(name, in: cluster, arrival, &directives)
         guard let topic = tables.topic(named: name) else { return }
         var groups = tables.topics[topic].entries.map(\.group)
@@ -20,6 +21,55 @@ extension BrokerRegistry {
         guard !groups.isEmpty else { return }
         let text = tables.names.topics.text(of: topic)
         removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
+        removeQueues(of: groups, from: topic, &directives)
+        events.note(
+            .topicDeleted, nil, .topicDeleted(topic: text, groups: groups.count, isLearned: false),
+            "topic \(text) deleted from \(groups.count) broker groups by request", arrival,
+            &directives)
+    }
+
+    /// Returns whether a group has queues of the topic. Throws unless its master is known not to register them.
+    func checkDeletion(ofQueues name: UnsafeRawBufferPointer, at group: String, in cluster: String?)
+        throws(RequestError) -> Bool
+    {
+        let known = group.withBytes { knownGroup(named: $0) }
+        if let cluster, let own = known.map({ served($0).cluster }), own != cluster {
+            throw RequestError("\(group) belongs to the cluster \(own)")
+        }
+        let topic = routedTopic(named: name)
+        let isRouted = topic.map { hasQueue(of: $0) { $0.group.index == known?.index } } ?? false
+        guard let known, hasMaster(known) else {
+            guard isRouted || lapsed[group].contains(where: { $0.has(topic: name) }) else { return false }
+            throw RequestError("\(group) has no master, so it is unknown whether it still has the topic")
+        }
+        guard isRouted, let topic else { return false }
+        guard ClientGroup(known, view: nil, self).isUnregistered(topic, self) else {
+            throw RequestError(
+                "the master of \(group) registers the topic, or its registrations have not yet shown that it is gone")
+        }
+        return true
+    }
+
+    /// Deletes one group's queues of a topic. Call `checkDeletion` first.
+    mutating func deleteQueues(
+        of name: UnsafeRawBufferPointer, at group: String, _ arrival: Arrival, _ directives: inout [Directive]
+    ) {
+        lapsed.deleteTopic(name) { $0.name == group }
+        _ = deleteFromLearned(name, now: arrival.now) { $0.name == group }
+        var isLearned = true
+        if let topic = tables.topic(named: name), let id = group.withBytes({ tables.group(named: $0) }),
+            tables.topics.entry(of: id, in: topic) != nil
+        {
+            removeQueues(of: [id], from: topic, &directives)
+            isLearned = false
+        }
+        let text = String(decoding: name, as: UTF8.self)
+        events.note(
+            .topicDeleted, nil, .topicDeleted(topic: text, groups: 1, isLearned: isLearned),
+            QueueDeletion.eventText(topic: text, group: group), arrival, &directives)
+    }
+
+    private mutating func removeQueues(of groups: [GroupID], from topic: TopicID, _ directives: inout [Directive]) {
         for group in groups {
             tables.removeQueues(of: group, from: topic)
             firstHand?.topicDeleted(topic, in: group, &tables)
@@ -30,10 +80,6 @@ extension BrokerRegistry {
             firstHand?.report(live, tables, &directives)
         }
         if firstHand != nil { directives.append(.firstHand(.administered)) }
-        events.note(
-            .topicDeleted, nil, .topicDeleted(topic: text, groups: groups.count, isLearned: false),
-            "topic \(text) deleted from \(groups.count) broker groups by request", arrival,
-            &directives)
     }
 
     /// 217: adds a topic to the groups that the queues name.

@@ -20,6 +20,7 @@ enum TopicExplanation {
         if let view = header.string("view") { audience.view = try node.responder.view(named: view) }
         var report = TopicState(uptimeMillis: arrival.now.milliseconds(since: node.startedAt))
         (report.view, report.zone) = (node.responder.name(of: audience.view), audience.zone)
+        if header.field(QueueDeletion.abilityField) != nil { report.deletesQueues = true }
         let isRefused = node.refusesLookup(of: name, for: audience, now: arrival.now)
         if isRefused, node.serving.hasLostBrokers { report.hasLostBrokers = true }
         if isRefused, !node.obstacles(now: arrival.now).isEmpty {
@@ -36,6 +37,11 @@ enum TopicExplanation {
             }
             report.obstacles = sentences(found, for: audience, node)
             if header.field("kinds") != nil { report.obstacleKinds = found }
+            let closed = entries.filter {
+                $0.queues.isWritable && !$0.takesSends && $0.mark == nil
+                    && RouteResponder.obstacle(to: $0, of: topic, node.registry) == .unregistered
+            }
+            if !closed.isEmpty { report.closedGroups = closed.map(\.group.served.name) }
             if header.field("groups") != nil { report.groups = rememberedGroups(of: topic, node) }
             if report.state == .writable, audience == Audience() {
                 report.notWritableIn = blocked(topic, entries, node)

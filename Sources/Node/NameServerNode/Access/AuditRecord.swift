@@ -1,6 +1,7 @@
 import AccessControl
 import Basics
 import NameServerCore
+import NodeReport
 import Remoting
 
 /// One administrative request, for the log of them.
@@ -71,7 +72,7 @@ struct AuditRecord {
 
     private static let shown: [(field: StaticString, name: String)] = [
         ("namespace", "namespace"), ("key", "key"), ("brokerName", "broker"), ("topic", "topic"),
-        ("clusterName", "cluster"),
+        ("clusterName", "cluster"), (QueueDeletion.topicField, "queuesOf"), (QueueDeletion.checkField, "checkOnly"),
     ]
 
     private static func arguments(

@@ -141,10 +141,18 @@ struct AdminCommand: ParsableCommand {
                 discussion: """
                     Delete it at its brokers first. Otherwise it returns with their next registration. Without --cluster, \
                     the command refuses if several RocketMQ clusters have the topic, or if it cannot check that.
+
+                    With --broker, it deletes only the queues that routes still list on a broker group whose master no \
+                    longer has the topic. That cannot be undone, and nothing then warns of a lost store. It changes no \
+                    node and exits with 1 if a node is left out, does not answer or refuses. A node refuses if the master \
+                    may still have the topic. Apache's NameServer and Hearsay 0.10.0 cannot delete such queues.
                     """)
             @Argument(help: "The topic.") var topic: String
             @Option(parsing: .list, help: "Delete it only from the brokers of this RocketMQ cluster.") var cluster:
                 String?
+            @Option(
+                parsing: .list, help: "Delete only this broker group's queues, if its master no longer has the topic.")
+            var broker: String?
             @Flag(help: "Delete it also if several RocketMQ clusters may have it.") var force = false
             @OptionGroup var admin: AdminOptions
 
@@ -152,8 +160,10 @@ struct AdminCommand: ParsableCommand {
                 try checkTopic(topic)
                 // A NameServer takes an empty name for all clusters.
                 guard cluster != "" else { throw failUsage("--cluster is empty") }
+                guard broker != "" else { throw failUsage("--broker is empty") }
                 let target = try admin.target()
                 if let cluster { try target.checkKnown(cluster, as: .cluster) }
+                if let broker { return try admin.deleteQueues(of: topic, at: broker, in: cluster, target) }
                 if cluster == nil, !force { try target.checkOneClusterHas(topic) }
                 var request = RemotingCommand(request: RequestCode.deleteTopicInNameServer, fields: ["topic": topic])
                 request["clusterName"] = cluster

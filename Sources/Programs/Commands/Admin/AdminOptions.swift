@@ -69,6 +69,18 @@ struct AdminOptions: ParsableArguments {
         try report(outcomes, of: ClusterChange(requests), target)
     }
 
+    /// Ends with exit status 1 if any node has a reason against a change, and prints the reasons.
+    ///
+    /// - Parameter refusals: in the order of the nodes, with the response code if there is one.
+    func checkNoneRefuses(_ refusals: [(code: Int32?, reason: String)?], _ target: ClusterTarget) throws {
+        guard refusals.contains(where: { $0 != nil }) else { return }
+        let outcomes = zip(target.nodes, refusals).map { node, refusal in
+            Outcome(
+                node: node.name, code: refusal?.code, remark: refusal?.reason ?? "not sent, because of another node")
+        }
+        try report(outcomes, of: nil, target)
+    }
+
     /// - Parameter change: nil if the requests only read.
     private func report(_ outcomes: [Outcome], of change: ClusterChange?, _ target: ClusterTarget) throws {
         var outcomes = outcomes

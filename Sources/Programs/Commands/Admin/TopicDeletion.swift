@@ -53,3 +53,55 @@ extension ClusterTarget {
         return (routed ?? []) + brokers.filter { hidden.contains($0.name) }.map(\.cluster)
     }
 }
+
+extension AdminOptions {
+    /// Deletes one group's queues of a topic at all nodes. It asks each node first, and changes none if one would refuse:
+    /// consumers that ask different nodes would divide different queues.
+    func deleteQueues(of topic: String, at broker: String, in cluster: String?, _ target: ClusterTarget) throws {
+        guard target.leftOut.isEmpty else {
+            let names = enumeration(shortened(target.leftOut.map(\.name)))
+            printError(printable("hearsay: nothing was deleted, because the change would not reach \(names)"))
+            throw ExitCode(1)
+        }
+        var question = TopicState.request(topic)
+        question["\(QueueDeletion.abilityField)"] = "true"
+        try checkNoneRefuses(target.answers(question).map(Self.inability), target)
+
+        var request = RemotingCommand(request: RequestCode.deleteTopicInNameServer, fields: ["brokerName": broker])
+        request["\(QueueDeletion.topicField)"] = topic
+        request["clusterName"] = cluster
+        var check = request
+        check["\(QueueDeletion.checkField)"] = "true"
+        let (answers, found) = (try target.answers(check), "\(QueueDeletion.foundField)")
+        try checkNoneRefuses(answers.map(Self.refusal), target)
+        guard answers.contains(where: { (try? $0.get())?[found] == "true" }) else {
+            try target.checkKnownOrRemembered(broker: broker)
+            // Not a fault: what is to be gone is gone.
+            printError(printable("hearsay: nothing to delete: no node has queues of \(topic) on \(broker)"))
+            return try send(check, to: target)
+        }
+        try send(request, to: target) { answer in
+            // An older program has taken the node's place since the check.
+            guard answer[found] != nil else { throw UnknownRequest() }
+            return nil
+        }
+    }
+
+    private struct UnknownRequest: Error, CustomStringConvertible {
+        let description = "it cannot delete one broker's queues; that needs a Hearsay later than 0.10.0"
+    }
+
+    private static func inability(in answer: CallResult) -> (code: Int32?, reason: String)? {
+        if answer.document(TopicState.self)?.deletesQueues == true { return nil }
+        let isAnswered = [ResponseCode.success, ResponseCode.requestCodeNotSupported].contains(answer.code)
+        return isAnswered ? (nil, "\(UnknownRequest())") : refusal(in: answer)
+    }
+
+    private static func refusal(in answer: CallResult) -> (code: Int32?, reason: String)? {
+        switch answer {
+        case .failure(let error): (nil, error.description)
+        case .success(let answer):
+            answer.code == ResponseCode.success ? nil : (answer.code, answer.remark ?? "no reason given")
+        }
+    }
+}

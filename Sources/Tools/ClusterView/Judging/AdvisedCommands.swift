@@ -5,6 +5,15 @@ import TerminalText
 func commandArgument(_ name: String) -> String { ShellCommand("", [name]).operands }
 
 extension ShellCommand {
+    /// Deletes a group's queues of a topic. Unless there is exactly one topic, it has a placeholder.
+    ///
+    /// - Parameter nameServers: the value of `-n`; nil leaves the option out.
+    static func deletingQueues(of topics: [String], at group: String, nameServers: String? = nil) -> ShellCommand {
+        ShellCommand(
+            "hearsay admin topic delete", [topics.count == 1 ? .text(topics[0]) : .placeholder("TOPIC")],
+            options: ["--broker", group] + (nameServers.map { ["-n", $0] } ?? []))
+    }
+
     /// A command of mqadmin for one master. mqadmin needs `-n` even then.
     ///
     /// - Parameter nameServers: the value of `-n`; nil prints a placeholder.

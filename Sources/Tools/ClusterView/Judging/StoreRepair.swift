@@ -58,12 +58,22 @@ package struct StoreRepair {
         return steps.map(\.description).joined(separator: " && ")
     }
 
+    /// The value of the catalogue's parameter `deletion`; nil for several groups.
+    var deletion: String? {
+        brokers.count == 1
+            ? "\(ShellCommand.deletingQueues(of: topics, at: brokers[0], nameServers: nameServers))" : nil
+    }
+
     /// The value of the catalogue's parameter `addresses`.
     var slaveList: String { Set(slaves).sorted().listed }
 
     /// The advice in the words of `hearsay status`. It ends with the commands, so append nothing to it.
-    package func advice(_ condition: String) -> String {
+    ///
+    /// - Parameter offersDeletion: whether it also names the command for topics that were removed on purpose.
+    package func advice(_ condition: String, offersDeletion: Bool = false) -> String {
         let text: Problem.Text = spreads ? .repairBySpread(condition) : .repairByHand(condition)
-        return text.ending().english(with: [.commands: commands, .addresses: slaveList])
+        return text.orDeleteQueues.ending().english(with: [
+            .commands: commands, .addresses: slaveList, .deletion: offersDeletion ? deletion ?? "" : "",
+        ])
     }
 }

@@ -78,6 +78,7 @@ extension ClusterJudgement {
                 .argument: unrouted.map { commandArgument($0) },
                 .commands: problem == .unregisteredTopics ? repair.commands : nil,
                 .addresses: problem == .unregisteredTopics ? repair.slaveList : nil,
+                .deletion: problem == .unregisteredTopics && unrouted == nil ? repair.deletion : nil,
             ])
         var finding = ClusterFinding(
             statement, since: reports.compactMap(\.outage.sinceMillis).max(), members: topics, blaming: first.blamed)
@@ -103,11 +104,13 @@ extension ClusterJudgement {
             repair.cluster = Self.cluster(of: broker, readings)
             // The commands of a spread would lift a forced drain from the topics that have no other master.
             let isForced = readings.contains { $0.status?.drain(of: broker)?.isForced == true }
+            let unrouted = outages.compactMap(\.unrouted).min()
             let statement = Statement(
                 .droppedTopics, broker,
                 [
                     .number: "\(count)", .topics: topics.listed(of: count), .addresses: repair.slaveList,
-                    .argument: outages.compactMap(\.unrouted).min().map { commandArgument($0) },
+                    .argument: unrouted.map { commandArgument($0) },
+                    .deletion: unrouted != nil && count == 1 ? nil : repair.deletion,
                     .commands: isForced ? nil : repair.commands,
                 ])
             var finding = ClusterFinding(
@@ -189,8 +192,10 @@ extension ClusterModel.Node {
         }
         let outages = (routed + (status?.topics?.partialOutages ?? [])).filter { !diagnosis.refutes($0, at: name) }
         let failed = obstacles.filter { $0.obstacle == .masterFailed }
-        // A drained group gets no sends for the topics that it has lost.
-        let failing = outages.filter { $0.problem.problem != .droppedTopics || status?.drain(of: $0.broker) == nil }
+        // A drained group gets no sends for the topics that it has lost. Nodes of 0.10.0 do not report `isClosed`.
+        let failing = outages.filter {
+            $0.problem.problem != .droppedTopics || $0.isClosed != true && status?.drain(of: $0.broker) == nil
+        }
         groupsWithFailingSends = Set(failing.map(\.broker) + failed.map(\.broker)).sorted()
     }
 }

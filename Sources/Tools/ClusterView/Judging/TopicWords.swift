@@ -59,8 +59,13 @@ struct TopicWords {
         let deleted = lacking.nodes.compactMap { node in
             node.lastChange(.topicDeleted) { $0.hasPrefix("topic \(topics[0]) deleted ") }
         }
+        let queuesDeleted = lacking.nodes.compactMap { node in
+            node.lastChange(.topicDeleted) { $0 == QueueDeletion.eventText(topic: topics[0], group: broker) }
+        }
         let advice: String
-        if deleted.isEmpty {
+        if !queuesDeleted.isEmpty {
+            advice = "to finish that, \(repair(holders))"
+        } else if deleted.isEmpty {
             advice = adviceForLacked(lacking, it, holders)
         } else {
             advice =
@@ -69,9 +74,9 @@ struct TopicWords {
         }
         return ClusterDifference(
             kind: .topic, subject: subject, broker: broker, here: holders, there: lacking.nodes.map(\.name),
-            sinceMillis: deleted.max(),
+            sinceMillis: (deleted + queuesDeleted).max(),
             text: "\(enumeration(holders)) \(verb("have", holders)) \(it), \(lacking.names) "
-                + (deleted.isEmpty
+                + (deleted.isEmpty && queuesDeleted.isEmpty
                     ? "\(verb("lack", lacking.nodes)) \(it)"
                     : "\(lacking.nodes.count == 1 ? "was" : "were") asked to delete \(it)"),
             advice: advice)
@@ -88,8 +93,14 @@ struct TopicWords {
             + "(30 s) should fix \(lacking.names); if it has dropped \(it), \(repair(holders))"
     }
 
+    /// Apache's NameServer cannot delete one group's queues, but forgets them at a restart.
     private func repair(_ holders: [String]) -> String {
-        "a restart of \(enumeration(holders)) clears what is left over"
+        guard having.flatMap(\.nodes).contains(where: { $0.status != nil }) else {
+            return "a restart of \(enumeration(holders)) clears what is left over"
+        }
+        let nodes = sides.flatMap(\.nodes).addressList
+        return "delete the queues from the routes, which cannot be undone: "
+            + "\(ShellCommand.deletingQueues(of: topics, at: broker, nameServers: nodes))"
     }
 
     /// The verb for one or for many.

@@ -76,8 +76,14 @@ extension PathFacts {
         repair.slaves = ListedBroker.all(in: listings).filter { lost.contains($0.name) && $0.id != 0 }.map {
             clipped($0.address)
         }
+        let routed = servers.flatMap { server in topics.flatMap { server.routes[$0]?.queueDatas ?? [] } }
+        // Only Hearsay's nodes can delete one group's queues, and only they report problems.
+        let offersDeletion =
+            routed.contains { lost.contains($0.brokerName) }
+            && servers.allSatisfy { $0.groups == nil || $0.problems?.value != nil }
         return repair.advice(
-            "if \(groups.count == 1 ? "the master has lost its store" : "the masters have lost their stores")")
+            "if \(groups.count == 1 ? "the master has lost its store" : "the masters have lost their stores")",
+            offersDeletion: offersDeletion)
     }
 
     /// The value of `-n` for printed commands. It omits proxies and ports that only serve clients, as far as they are known.

@@ -10,22 +10,29 @@ extension BrokerRegistry {
         _ name: UnsafeRawBufferPointer, in cluster: UnsafeRawBufferPointer?, _ arrival: Arrival,
         _ directives: inout [Directive]
     ) {
-        guard !learnedTable.isEmpty, let hash = imageHash, let topic = learnedTable.topic(named: name)
-        else { return }
+        let count = deleteFromLearned(name, now: arrival.now) { cluster?.elementsEqual($0.cluster.utf8) ?? true }
+        guard count > 0 else { return }
         let text = String(decoding: name, as: UTF8.self)
+        removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
+        events.note(
+            .topicDeleted, nil, .topicDeleted(topic: text, groups: count, isLearned: true),
+            "topic \(text) deleted from \(count) learned broker groups by request", arrival,
+            &directives)
+    }
+
+    /// Deletes a topic from some learned replicas, and returns the number of their groups.
+    mutating func deleteFromLearned(
+        _ name: UnsafeRawBufferPointer, now: Instant, where isCovered: (ReplicaIdentity) -> Bool
+    ) -> Int {
+        guard !learnedTable.isEmpty, let hash = imageHash, let topic = learnedTable.topic(named: name)
+        else { return 0 }
         var groups: Set<LearnedGroupID> = []
-        for id in learnedTable.topics[topic.index].map(\.replica)
-        where cluster?.elementsEqual(learnedTable[id].identity.cluster.utf8) ?? true {
-            let end = arrival.now.advanced(byNanoseconds: limits.topicWindow)
+        for id in learnedTable.topics[topic.index].map(\.replica) where isCovered(learnedTable[id].identity) {
+            let end = now.advanced(byNanoseconds: limits.topicWindow)
             learnedTable.deleteTopic(named: name, from: id, until: end, hash: hash, &tables)
             groups.insert(learnedTable.group(of: id))
         }
-        guard !groups.isEmpty else { return }
-        removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
-        events.note(
-            .topicDeleted, nil, .topicDeleted(topic: text, groups: groups.count, isLearned: true),
-            "topic \(text) deleted from \(groups.count) learned broker groups by request", arrival,
-            &directives)
+        return groups.count
     }
 
     /// Applies to a replica that was learned again the deletions that still hold.

@@ -1,0 +1,18 @@
+/// The ext fields with which DELETE_TOPIC_IN_NAMESRV (216) deletes only one broker group's queues of a topic.
+///
+/// The request has `topicField`, `brokerName` and optionally `clusterName`. It has no field `topic`, so a NameServer that does not
+/// know this form deletes nothing.
+package enum QueueDeletion {
+    package static let topicField: StaticString = "hearsayTopic"
+    /// With this field, the node answers in the same way, but changes nothing.
+    package static let checkField: StaticString = "hearsayChecks"
+    /// In the answer: `true`, or `false` if the node did not have the queues.
+    package static let foundField: StaticString = "found"
+    /// With this field in EXPLAIN_TOPIC, a node that knows the request sets `TopicState.deletesQueues`.
+    package static let abilityField: StaticString = "deletesQueues"
+
+    /// The text of the event.
+    package static func eventText(topic: String, group: String) -> String {
+        "queues of topic \(topic) deleted from \(group) by request"
+    }
+}
