@@ -98,6 +98,7 @@ package final class Simulation {
                 [
                     EvidenceBounds($0), FrameChecks($0), GossipCost($0), FirstHandUntouched($0), WritesUntouched($0),
                     WarmUpChecks($0), TrueDifference($0), RefusedFrames($0), DeadBrokersLeave($0),
+                    SameLearnedBrokers($0),
                 ]
             } ?? []
         let ofTables: [any Invariant] =

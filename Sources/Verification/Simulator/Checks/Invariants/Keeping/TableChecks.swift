@@ -27,6 +27,25 @@ final class OneAddress: GossipCheck, Invariant {
     }
 }
 
+/// 42: at the end of every turn, gossip and the tables list the same learned brokers.
+final class SameLearnedBrokers: GossipCheck, Invariant {
+    let number = 42
+    let name = "one list of learned brokers"
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        // A node that stops has ended its gossip.
+        for node in node.map({ [$0] }) ?? cluster.nodes where node.isUp && !node.isStopping {
+            guard let server = node.node, let inGossip = server.inspectGossip({ $0.inspectedLearned }) else { continue }
+            let inTables = server.inspectTables { $0.learnedCount == 0 ? [] : $0.learned.map(\.summary.identity) }
+            let odd = Set(inTables).symmetricDifference(inGossip.map(\.identity))
+            guard let broker = odd.min(by: { $0.label < $1.label }) else { continue }
+            return
+                "\(node.host.name) lists the learned \(broker.label) only in \(inTables.contains(broker) ? "its tables" : "gossip")"
+        }
+        return nil
+    }
+}
+
 /// 20, of late entries: a later, different registration at the witnesses replaces one within 10 s. After its warm-up, mode protect
 /// learns another broker only if half of the nodes have it. Invariant 32 checks that no fresh entry is replaced.
 final class LateEntriesAreReplaced: GossipCheck, Invariant {
