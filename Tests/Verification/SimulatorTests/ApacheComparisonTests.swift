@@ -46,6 +46,7 @@ struct ApacheComparisonTests {
     /// Situations in which two rules meet, and which few seeds draw. Broker 2 has a slave.
     enum Meeting: CaseIterable {
         case handoverOfSuspectMaster, partitionOfTwoNodes, cutSiteWithoutProbes, orderWithAwaitedGroup
+        case pauseAfterHandoverWithoutProbes, killsBehindFirewall
     }
 
     @Test(.slow, arguments: Meeting.allCases) func holds(in meeting: Meeting) {
@@ -63,6 +64,16 @@ struct ApacheComparisonTests {
         case .cutSiteWithoutProbes:
             cluster.traits = [.noProbes]
             faults = [(80, .siteCut(node: 0, broker: 0, for: long))]
+        case .pauseAfterHandoverWithoutProbes:
+            cluster.traits = [.noProbes]
+            let pause = Fault.pause(
+                .node(0), .machine(clockRuns: false), for: 4_000_000_000, timersFirst: false, wallCatchesUp: false)
+            faults = [(80, .siteCut(node: 0, broker: 0, for: long)), restart, (102, pause)]
+        case .killsBehindFirewall:
+            // The connection of broker 1 closes as idle while it waits for the timeouts of the others.
+            faults = [(5, .kill(.broker(0), restartAfter: 7_000_000_000))]
+            faults.append((75, .reject(node: nil, broker: nil, isMutual: true, for: 35_000_000_000)))
+            faults += (0..<3).map { (109, .kill(.broker($0), restartAfter: nil)) }
         case .orderWithAwaitedGroup:
             (cluster.mode, cluster.nodes, cluster.traits) = (.off, 1, [.orderMessageEnable])
             faults = [(80, .command(.putKeyValue("topic-0", "broker-1:4;broker-2:4"), nodes: 1)), restart]

@@ -62,8 +62,21 @@ struct Situation {
         // A refusal counts only once the registration connection has closed.
         let isShown = (portWorked || isReported) && !wire.isRegistrationOpen && !broker.deniesProbes
         let closed = wire.registrationClosedAt
-        return canProbe && isShown
+        return canProbe && isShown && !looksLikeFirewall
             ? max(killed, dropped, closed, max(reaches, wire.copiedAt ?? node.startedAt) + recovery) : nil
+    }
+
+    /// Whether the node has read the same as behind a firewall that rejects the broker's whole cluster: no close before the
+    /// connection was idle, and no sign of any broker. Invariant 41 forbids it to remove one of them alone then.
+    private var looksLikeFirewall: Bool {
+        let timeout = broker.timeout.wholeNanoseconds
+        let beforeIdle = wire.readAt..<wire.readAt + min(timeout, Self.idleLimit.wholeNanoseconds)
+        guard !beforeIdle.contains(wire.registrationClosedAt), cluster.truth.silences.mayKeep(broker, at: node)
+        else { return false }
+        return cluster.allBrokers.allSatisfy {
+            $0.replica.cluster != broker.replica.cluster
+                || cluster.truth.wire[node, $0].sign <= wire.readAt + Silences.overdue(timeout).upperBound
+        }
     }
 
     /// The last heartbeat at any node, with the exceptions of invariant 3.
@@ -87,7 +100,7 @@ struct Situation {
         guard isSiteCut, let cut = cluster.truth.siteCutAt[[node.index, broker.index]] else { return nil }
         // Without probes, the row's 10 s end when the first registration after a handover is overdue.
         let overdue = (cluster.options.timeout * 5 / 16 - .seconds(10)).wholeNanoseconds
-        let handover = wire.handedOverAt.map { $0 + (canProbe && !broker.deniesProbes ? 0 : overdue) } ?? 0
+        let handover = wire.handedOverAt.map { canProbe && !broker.deniesProbes ? $0 : withPauses($0) + overdue } ?? 0
         // A broker that was handed over as silent stays writable until it is excluded, as at the peers.
         let silence = wire.handedOverSilence.map { $0 + Duration.seconds(34 - 10).wholeNanoseconds } ?? 0
         // An idle connection closes before a timeout of more than 120 s. Apache's rule removes the broker at that close.
