@@ -12,8 +12,10 @@ import Testing
         let cluster = try GossipCluster.started(GossipCluster.Plan(modes: [mode, mode, mode]))
         let client = try cluster.nodes[2].connect()
         let put = try run(cluster, "admin", "kv", "put", "space", "key", "value")
-        #expect(put.status == .exit(1) && put.output.contains("done, but not sent to ns-2 and ns-3"), "\(put)")
-        #expect(try client.call(101, ["namespace": "space", "key": "key"]).code == 22)
+        let (status, extent, code): (Int32, String, Int64) =
+            mode == "off" ? (1, ", but not sent", 22) : (0, "; gossip brings it", 0)
+        #expect(put.status == .exit(status) && put.output.contains("done\(extent) to ns-2 and ns-3"), "\(put)")
+        #expect(try poll { try client.call(101, ["namespace": "space", "key": "key"]).code == code })
         let all = try run(cluster, "admin", "kv", "put", "space", "key", "value", "--all-nodes")
         #expect(all.lines == ["ns-1: done", "ns-2: done", "ns-3: done"] && all.errors.isEmpty, "\(all)")
         try client.call(101, ["namespace": "space", "key": "key"]).expectOK()
@@ -31,13 +33,11 @@ import Testing
     /// The statuses are those of a drain, a key-value, a permission and the deletion of a topic.
     @Test(
         arguments: [
-            (["off", "off"], "", [1, 1, 1, 1]), (["protect", "protect"], "", [0, 1, 1, 1]),
-            (["protect", "observe"], "", [1, 1, 1, 1]), (["replicate", "replicate"], "kv", [0, 0, 1, 1]),
-        ] as [([String], String, [Int32])])
-    func aChangeAtOneNodeSucceedsOnlyIfGossipCopiesIt(modes: [String], copied: String, statuses: [Int32]) throws {
-        var plan = GossipCluster.Plan(modes: modes)
-        plan.gossip = copied.isEmpty ? [] : ["replicate: [\(copied)]"]
-        let cluster = try GossipCluster.started(plan)
+            (["off", "off"], [1, 1, 1, 1]), (["protect", "protect"], [0, 0, 1, 1]),
+            (["protect", "observe"], [1, 1, 1, 1]), (["replicate", "protect"], [0, 0, 1, 1]),
+        ] as [([String], [Int32])])
+    func aChangeAtOneNodeSucceedsOnlyIfGossipCopiesIt(modes: [String], statuses: [Int32]) throws {
+        let cluster = try GossipCluster.started(GossipCluster.Plan(modes: modes))
         let changes = ["drain broker-a", "admin kv put N k v", "admin perm wipe broker-b", "admin topic delete orders"]
         for (change, status) in zip(changes, statuses) {
             let words = change.split(separator: " ").map(String.init)

@@ -29,8 +29,8 @@ import Testing
     }
 
     /// With `crashes`, the stamp of the deletion is only in the journal when the mode changes.
-    @Test(.slow, arguments: ["off", "observe", "protect", "replicate"], [false, true])
-    func aDeletionSurvivesAModeWithoutReplication(mode: String, crashes: Bool) throws {
+    @Test(.slow, arguments: ["off", "observe", "replicate"], [false, true])
+    func aDeletionSurvivesAChangeOfMode(mode: String, crashes: Bool) throws {
         let ports = try (0..<2).map { _ in try PortReservation.pair() }
         let nodes = ports.indices.map {
             ClusterMember(
@@ -52,11 +52,11 @@ import Testing
             }
             try #require(isDone, "request \(code) at n\(index)")
         }
-        try start(2, "replicate, replicate: [kv]")
+        try start(2, "protect")
         try wait(for: 0, to: 100, at: 0)
         try wait(for: 0, to: 101, at: 1)
         for node in nodes { try node.terminate() }
-        try start(1, "replicate, replicate: [kv]")
+        try start(1, "protect")
         // A directory in the place of the backup makes every checkpoint fail.
         let backup = directory.file("n0/kvConfig.json.bak")
         unlink(backup)
@@ -69,7 +69,7 @@ import Testing
         try start(1, mode)
         try wait(for: 0, to: 100, at: 0, in: "HEARSAY_DRAIN")
         try nodes[0].terminate()
-        try start(2, "replicate, replicate: [kv]")
+        try start(2, "protect")
         try wait(for: 22, to: 101, at: 1)
     }
 

@@ -190,8 +190,10 @@ private final class PeerCluster {
             try Command(
                 ["admin", "kv"] + words, variables: ["NAMESRV_ADDR": cluster.list(indices)], in: cluster.directory)
         }
+        // Gossip does not copy the last one, so the nodes differ.
         let values = [
             ("ORDER_TOPIC_CONFIG", "orders", "broker-a:8"), ("其他", "a \"b\"", "c\n\u{1B}[0m\\"), ("other", "", ""),
+            ("other", "long", String(repeating: "x", count: 32_769)),
         ]
         for (namespace, key, value) in values {
             try cluster.nodes[0].connect().call(100, ["namespace": namespace, "key": key, "value": value]).expectOK()
@@ -206,7 +208,7 @@ private final class PeerCluster {
         try cluster.directory.write("\u{FEFF}" + backup.output + "\r\n", to: "backup.json")
         let restored = try run("import", "backup.json")
         #expect(
-            restored.status == .exit(0) && restored.lines.count { $0.hasSuffix("done; 3 of 3 keys") } == 2,
+            restored.status == .exit(0) && restored.lines.count { $0.hasSuffix("done; 4 of 4 keys") } == 2,
             "\(restored)")
         let again = try run("export")
         #expect(again.status == .exit(0) && again.output == backup.output, "\(again)")

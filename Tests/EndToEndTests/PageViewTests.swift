@@ -218,7 +218,9 @@ struct PageViewTests {
         for node in PageCluster.nodeNames {
             let admin = try connect(to: node)
             try admin.call(100, ["namespace": Self.markup, "key": Self.markup, "value": Self.markup]).expectOK()
-            if node == "ns-2" { try admin.call(100, ["namespace": "N", "key": "only", "value": "here"]).expectOK() }
+            // Gossip does not copy a key of this length.
+            let key = "only" + String(repeating: "x", count: 1_024)
+            if node == "ns-2" { try admin.call(100, ["namespace": "N", "key": key, "value": "here"]).expectOK() }
         }
         let page = try open("#key-values")
         try page.wait(for: 2, "#key-list tbody tr")

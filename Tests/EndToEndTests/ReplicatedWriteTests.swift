@@ -1,4 +1,4 @@
-// gossip.replicate: what operators write at one node reaches the others, and stays through restarts.
+// What operators write at one node reaches the others, and stays through restarts.
 
 import TestSupport
 import Testing
@@ -27,7 +27,7 @@ import Testing
                     "    dataDirectory: data/\(node.name)",
                 ]
             }
-            lines += ["gossip:", "  mode: replicate", "  period: 100ms", "  replicate: [kv]"]
+            lines += ["gossip:", "  mode: protect", "  period: 100ms"]
             try directory.write(lines.joined(separator: "\n") + "\n", to: "cluster.yaml")
             try start()
         }

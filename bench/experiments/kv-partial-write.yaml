@@ -11,8 +11,6 @@ brokers:
   - {group: broker-b}
 topics:
   - name: Orders
-gossip:
-  replicate: [kv]
 
 faults:
   - at: 1m
@@ -20,11 +18,11 @@ faults:
     reaches: [ns-1, ns-2]
 
 checks:
-  # Mode replicate repairs the entry before a report is due.
+  # Modes protect and replicate repair the entry before a report is due.
   - timeToNotice: 15s
-    in: [observe, protect]
+    in: [observe]
   - timeToConverge: at least 60s
-    in: [stock, off, observe, protect]
+    in: [stock, off, observe]
   - timeToConverge: 20s
-    in: [replicate]
+    in: [protect, replicate]
   - brokerMissing: 0

@@ -6,7 +6,7 @@ extension GossipConfiguration {
         case mode, portOffset, period, label
         case preSharedKeys, certificate, privateKey, authority, insecure, allow
         case discovery
-        case replicate, witnesses, closeGrace, unreachableAfter, outageShare, gateUnknownTopics
+        case witnesses, closeGrace, unreachableAfter, outageShare, gateUnknownTopics
         static let section = "gossip"
     }
 
@@ -16,8 +16,6 @@ extension GossipConfiguration {
         static let keys = 8
         /// Looked through for each connection.
         static let blocks = 64
-        /// More than there are, so that a wrong word is reported as such.
-        static let operations = 8
     }
 
     private typealias Reader = MappingReader<Key>
@@ -38,7 +36,6 @@ extension GossipConfiguration {
         // Released example files have `allow: []` for "from everywhere", so only this spelling keeps that meaning.
         allowsNobody = reader.keys.contains(.allow) && reader.node(.allow) == nil
         discovery = reader.optionalAddress(.discovery, dialledBy: "the nodes")?.value
-        replicate = Set(reader.choices(.replicate, limit: Counts.operations))
         witnesses = reader.integer(.witnesses, in: 1...16, default: witnesses)
         closeGrace = reader.duration(.closeGrace, in: .zero ... .seconds(30), default: closeGrace)
         if reader.isGiven(.unreachableAfter) {
@@ -104,10 +101,6 @@ extension GossipConfiguration {
                 default: "only \(others) other nodes gossip"
                 }
             reader.report(.witnesses, "is \(witnesses), but \(found)")
-        }
-        if !replicate.isEmpty, !gossiping.contains(where: { $0.gossipMode == .replicate }) {
-            reader.report(
-                .replicate, "has no effect because no node is in mode replicate; set the mode or remove this key")
         }
     }
 

@@ -107,7 +107,7 @@ extension YAMLNode {
         for (line, key) in found.sorted(by: <) { account.add(key, at: log.source(of: line)) }
         var rest = self
         for (retired, line) in rest.removeRetiredSettings() {
-            account.add(retired.name, at: log.source(of: line), .withoutEffect(retired.reason))
+            account.add(retired.key, at: log.source(of: line), .withoutEffect(retired.reason))
         }
         return account
     }

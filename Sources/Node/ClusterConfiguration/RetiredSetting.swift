@@ -1,9 +1,7 @@
 /// A setting that has no effect. Stored configurations and scenarios may name it, so it is accepted with any value.
 package struct RetiredSetting: Sendable {
     /// As in cluster.yaml: `section.key`.
-    let key: String
-    /// One word of the key's list; nil if the whole key is retired.
-    var word: String?
+    package let key: String
     /// Why it has no effect, as a clause.
     package let reason: String
 
@@ -11,12 +9,9 @@ package struct RetiredSetting: Sendable {
         RetiredSetting(key: "limits.routeCacheBytes", reason: "whole routes are not cached"),
         RetiredSetting(key: "gossip.applyUnregister", reason: "a broker must unregister at every node"),
         RetiredSetting(
-            key: "gossip.replicate", word: "perm",
-            reason: "write permissions are not replicated; change them at every node, or use hearsay drain"),
+            key: "gossip.replicate",
+            reason: "modes protect and replicate copy all key-values, and no mode copies write permissions"),
     ]
-
-    /// For messages.
-    package var name: String { word.map { "\(key).\($0)" } ?? key }
 }
 
 extension YAMLNode {
@@ -24,20 +19,15 @@ extension YAMLNode {
     @discardableResult
     package mutating func removeRetiredSettings() -> [(setting: RetiredSetting, line: Int)] {
         RetiredSetting.all.compactMap { setting in
-            remove(setting.word, at: setting.key.split(separator: ".")[...]).map { (setting, $0) }
+            remove(at: setting.key.split(separator: ".")[...]).map { (setting, $0) }
         }
     }
 
-    /// Removes the key at a path, or only a word of its list. Returns the line of that key if anything was removed.
-    private mutating func remove(_ word: String?, at path: ArraySlice<Substring>) -> Int? {
+    /// Removes the key at a path, and returns its line; nil if there is none.
+    private mutating func remove(at path: ArraySlice<Substring>) -> Int? {
         guard case .mapping(var entries) = content, let index = entries.firstIndex(where: { $0.key[...] == path.first })
         else { return nil }
         defer { content = .mapping(entries) }
-        if path.count > 1 { return entries[index].value.remove(word, at: path.dropFirst()) }
-        guard let word else { return entries.remove(at: index).line }
-        guard case .sequence(let items) = entries[index].value.content else { return nil }
-        let kept = items.filter { if case .scalar(word, _) = $0.content { false } else { true } }
-        entries[index].value.content = .sequence(kept)
-        return kept.count < items.count ? entries[index].line : nil
+        return path.count > 1 ? entries[index].value.remove(at: path.dropFirst()) : entries.remove(at: index).line
     }
 }

@@ -91,9 +91,6 @@ package struct Setting: Sendable {
             cluster.gossip.allowsNobody ? "nobody" : list(cluster.gossip.allow) { "\($0)" }
         },
         Setting("gossip.discovery", .afterRestart) { cluster, _ in text(cluster.gossip.discovery) },
-        Setting("gossip.replicate", .afterRestart, .list) { cluster, _ in
-            list(cluster.gossip.replicate.map(\.rawValue).sorted()) { $0 }
-        },
         Setting("gossip.witnesses", .afterRestart) { cluster, _ in "\(cluster.gossip.witnesses)" },
         Setting("gossip.closeGrace", .afterRestart) { cluster, _ in cluster.gossip.closeGrace.text },
         Setting("gossip.unreachableAfter", .afterRestart) { cluster, _ in text(cluster.gossip.unreachableAfter?.text) },

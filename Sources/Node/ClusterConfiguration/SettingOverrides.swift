@@ -45,7 +45,7 @@ package struct SettingOverrides {
         _ name: String, _ text: String, source: String, written: String? = nil, oldSpelling: String? = nil
     ) throws(ConfigurationErrors) {
         let key = Self.aliases[name] ?? name
-        if let retired = RetiredSetting.all.first(where: { $0.key == key && $0.word == nil }) {
+        if let retired = RetiredSetting.all.first(where: { $0.key == key }) {
             return account.add(written ?? name, at: source, key: key, .withoutEffect(retired.reason))
         }
         guard let setting = Setting.ofNode.first(where: { $0.key == key }) else {
@@ -67,9 +67,6 @@ package struct SettingOverrides {
         }
         values[key] = value
         account.add(written ?? name, at: source, key: key)
-        for retired in RetiredSetting.all where retired.key == key && value.items().contains(retired.word ?? "") {
-            account.add(retired.name, at: source, .withoutEffect(retired.reason))
-        }
     }
 
     /// Adds all of another set.

@@ -15,12 +15,6 @@ package struct GossipConfiguration: Hashable, Sendable {
         case replicate
     }
 
-    /// What mode `replicate` may carry over besides registrations (gossip.md 2.9).
-    package enum Operation: String, CaseIterable, Hashable, Sendable {
-        /// Writes to the KV store.
-        case kv
-    }
-
     /// How peers know each other, and who else can read what they say (gossip.md 2.11).
     package enum Security: Hashable, Sendable {
         /// Not at all, and everybody: between loopback addresses, or where `insecure` says so.
@@ -66,8 +60,6 @@ package struct GossipConfiguration: Hashable, Sendable {
     package var allowsNobody = false
     /// A DNS name (or address) and port; every address of the name is a peer too. Default none.
     package var discovery: Address?
-    /// What is replicated besides registrations. Default nothing; if any node gossips, one is in mode `replicate`.
-    package var replicate: Set<Operation> = []
     /// Peers that must have heard a broker for it to stay beyond its time. 1 to 16, default 1.
     ///
     /// Above 1 it is not more than the other nodes that gossip, unless `discovery` may find more.

@@ -129,12 +129,12 @@ extension Gossip {
 
     // MARK: Key-values
 
-    /// Whether the key-values of a namespace are replicated.
-    package func replicates(_ namespace: String) -> Bool { writes.replicates(namespace) }
+    /// Whether key-values are replicated, as in modes protect and replicate.
+    package var replicatesKeyValues: Bool { writes.isEnabled }
 
     /// Takes the key-values at the start, and the stamps that were stored with them. Call it before any other input.
     ///
-    /// - Returns: the keys whose last write has lost its stamp, as `namespace/key`, in order. No write from before this start
+    /// - Returns: the keys that are newly found without a stamp, as `namespace/key`, in order. No write from before this start
     ///   replaces such a value, because it is not known which is newer.
     package mutating func restoreKeyValues(_ values: [String: [String: String]], stamps: KeptStamps, wallTime: WallTime)
         -> [String]
@@ -154,7 +154,7 @@ extension Gossip {
     /// present time an old write would win, and with the start of the pause a new write would lose.
     package func canOrderWrites(at now: Instant) -> Bool { clocks.canOrderWrites(at: now) }
 
-    /// Stamps for the writes that requests are about to make at this node, in order; 0 for one that is not replicated. Call
+    /// Stamps for the writes that requests are about to make at this node, in order; 0 if they are not replicated. Call
     /// `changed` for those that were applied before asking for more.
     package mutating func stamps(for writes: some Sequence<(namespace: String, key: String)>, wallTime: WallTime)
         -> [UInt64]

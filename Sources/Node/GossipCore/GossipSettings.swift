@@ -37,8 +37,6 @@ package struct GossipSettings: Sendable {
     /// How long no node may have an answer from a broker before it is unreachable. At least 5 s. By default 34 s, and less in
     /// proportion where `heartbeat` is below 30 s.
     package var unreachableAfter: Duration?
-    /// Whether mode replicate carries writes of key-values from node to node. Default false.
-    package var replicatesKeyValues = false
 
     /// Settings with the defaults above.
     package init(node: String, label: String, mode: GossipMode, hash: KeyedHash, salt: UInt64) {

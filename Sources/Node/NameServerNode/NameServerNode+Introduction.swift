@@ -14,8 +14,6 @@ extension NameServerNode {
         json.member("nodeNames", listed.map(\.name))
         guard let gossip else { return json.member("incarnation", "\(core.startedAt.nanoseconds)") }
         gossip.encodeMembership(to: &json)
-        let settings = gossip.core.settings
-        let kinds = [("drains", settings.mode >= .protect), ("kv", settings.replicatesKeyValues)]
-        json.member("replicates", kinds.filter(\.1).map(\.0))
+        json.member("replicates", gossip.core.replicatesKeyValues ? ["drains", "kv"] : [])
     }
 }

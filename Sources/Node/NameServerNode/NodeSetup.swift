@@ -92,7 +92,6 @@ package struct NodeSetup: Sendable {
         settings.unreachableAfter = gossip.unreachableAfter
         settings.witnesses = gossip.witnesses
         settings.massShare = gossip.outageShare
-        settings.replicatesKeyValues = mode == .replicate && gossip.replicate.contains(.kv)
         var options = GossipOptions(settings: settings, listen: listen, peers: peers.map(\.address), seed: seed)
         options.discovery = gossip.discovery
         options.gatesUnknownTopics = gossip.gateUnknownTopics

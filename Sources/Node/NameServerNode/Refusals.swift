@@ -87,8 +87,7 @@ extension NameServerNode {
     func refusesUnorderedWrite(of connection: ClientConnection, _ output: inout ByteWriter) -> Bool {
         // An invalid request gets its own error, because a retry would not help.
         guard header.code == RequestCode.putKVConfig || header.code == RequestCode.deleteKVConfig, !header.isResponse,
-            let namespace = header.string("namespace"), header.field("key") != nil,
-            gossip?.core.replicates(namespace) == true
+            header.field("namespace") != nil, header.field("key") != nil, gossip?.core.replicatesKeyValues == true
         else { return false }
         advance()
         guard gossip?.core.canOrderWrites(at: platform.now) == false else { return false }

@@ -48,17 +48,6 @@ package struct KeyValueModel {
     /// Nothing was ever written.
     package init() {}
 
-    /// The node has copied key-values from its peers.
-    package mutating func copied(_ table: [String: [String: String]]) {
-        toldOrder = nil
-        for (name, values) in table {
-            var namespace = namespaces[name] ?? Namespace()
-            namespace.exists.finish(true)
-            for (key, value) in values { namespace.values[key, default: Possible(nil)].finish(value) }
-            namespaces[name] = namespace
-        }
-    }
-
     /// A write has arrived, and will be answered once it is on the disk.
     mutating func begin(_ request: RemotingCommand) {
         change(request) {

@@ -109,8 +109,8 @@ import Testing
 
     @Test(.slow) func onlyReplicationRepairsAPartialWrite() throws {
         let result = try run(
-            "{at: 2s, putKeyValue: {key: k, value: v}, reaches: ns-1}", "arms=[off, protect, replicate]",
-            "gossip.replicate=[kv]", "duration=20s", clients: false)
+            "{at: 2s, putKeyValue: {key: k, value: v}, reaches: ns-1}", "arms=[off, observe, protect]",
+            "duration=20s", clients: false)
         #expect(result.arms.map { $0.figures[.timeToConverge] != nil } == [false, false, true])
     }
 

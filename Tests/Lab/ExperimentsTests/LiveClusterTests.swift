@@ -10,7 +10,7 @@ import Testing
     private func cluster(_ arm: Arm, host: String = "127.0.0.1") -> LiveCluster {
         var scenario = Scenario.sample
         scenario.gossipSettings = [
-            .init(key: "replicate", value: "[kv]"), .init(key: "closeGrace", value: "2s"),
+            .init(key: "closeGrace", value: "2s"),
             .init(key: "witnesses", value: "2"),
         ]
         scenario.nodeProperties = [.init(key: "supportActingMaster", value: "true")]
@@ -35,7 +35,6 @@ import Testing
         #expect(file.timings.scan == .seconds(1) && file.timings.routePoll == .seconds(3))
         #expect(file.limits.idleConnection == .seconds(12))
         #expect(file.gossip.period == .milliseconds(100) && file.gossip.closeGrace == .milliseconds(200))
-        #expect(file.gossip.replicate == (arm == .replicate ? [.kv] : []))
         // Its own gossip address, and the others' through links.
         #expect(file.nodes.map(\.gossip.port) == [5_010, 2_001, 5_012])
         #expect(file.brokers.map(\.name) == ["broker-a", "broker-b"])

@@ -68,7 +68,7 @@ import Testing
             timings: {heartbeat: 5s, scan: 2s, expiry: 60s}
             brokers: [{group: a}, {group: b}]
             topics: [{name: Orders}]
-            gossip: {replicate: [kv], unreachableAfter: 1h}
+            gossip: {unreachableAfter: 1h}
             faults: [\(faults)]
             """)
         return ArmFigures.result(try Simulated(scenario, arm).history, of: scenario, arm: arm).values[.timeToConverge]

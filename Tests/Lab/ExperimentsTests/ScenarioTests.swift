@@ -102,8 +102,8 @@ import Testing
                     gossipPeriod: .seconds(2)))
         #expect(
             scenario.gossipSettings.map { "\($0.key): \($0.value)" }
-                == ["closeGrace: 0ms", "replicate: [kv]", "gateUnknownTopics: true"])
-        #expect(scenario.warnings.contains { $0.hasPrefix("gossip.replicate.perm has no effect") })
+                == ["closeGrace: 0ms", "gateUnknownTopics: true"])
+        #expect(scenario.warnings.contains { $0.hasPrefix("gossip.replicate has no effect") })
         #expect(scenario.nodeProperties == [Scenario.Setting(key: "waitSecondsForService", value: "20")])
         #expect(scenario.arms == [.protect, .off])
     }

@@ -13,7 +13,7 @@ import Testing
           - {name: c, listen: '127.0.0.1:7', gossip: '127.0.0.1:8', gossipMode: replicate}
         timings: {heartbeat: 30s, scan: 10s, expiry: 2m, routePoll: 30s}
         limits: {connections: 10, idleConnection: 2m, frameBytes: 16MiB, unsentBytes: 64MiB, topics: 10, brokers: 11}
-        gossip: {mode: observe, period: 1s, label: l, insecure: false, allow: [], replicate: [kv], witnesses: 1, closeGrace: 1s, outageShare: 50, gateUnknownTopics: false}
+        gossip: {mode: observe, period: 1s, label: l, insecure: false, allow: [], witnesses: 1, closeGrace: 1s, outageShare: 50, gateUnknownTopics: false}
         probes: {enabled: true, advertisedNetworks: [13.0.0.0/8]}
         http: {connections: 256, eventStreams: 64, requestsPerSecond: 50, brokerMetrics: false}
         tls: {mode: permissive, certificate: t.pem, privateKey: t.key, testMode: true, clientCertificates: optional}
@@ -50,7 +50,6 @@ import Testing
         "gossip.authority": ("insecure: false", "certificate: c, privateKey: k, authority: a"),
         "gossip.insecure": ("insecure: false", "insecure: true"), "gossip.allow": ("allow: []", "allow: [10.0.0.0/8]"),
         "gossip.discovery": ("insecure: false", "discovery: 'localhost:1'"),
-        "gossip.replicate": ("[kv]", "[]"),
         "gossip.witnesses": ("witnesses: 1", "witnesses: 2"), "gossip.closeGrace": ("closeGrace: 1s", "closeGrace: 2s"),
         "gossip.outageShare": ("outageShare: 50", "outageShare: 30"),
         "gossip.gateUnknownTopics": ("gateUnknownTopics: false", "gateUnknownTopics: true"),

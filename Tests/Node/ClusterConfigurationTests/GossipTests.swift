@@ -38,7 +38,6 @@ struct GossipTests {
         expected.security = .preSharedKeys(["etc/new.key", "/etc/old.key"])
         expected.allow = try ["10.0.0.0/8", "fd00::/8"].map { try #require(AddressBlock($0)) }
         expected.discovery = Address(host: "hearsay.example", port: 9877)
-        expected.replicate = [.kv]
         expected.witnesses = 16
         expected.closeGrace = .zero
         expected.outageShare = 70
@@ -86,8 +85,8 @@ struct GossipTests {
         // Whoever never asked for gossip may listen on ports that stand side by side.
         "nodes: [{name: a, listen: 'h:1'}, {name: b, listen: 'h:2'}]",
         // Off is off, whatever else the section says.
-        "nodes: [{name: a, listen: 'h:1'}]\ngossip: {witnesses: 5, replicate: [kv]}",
-        "nodes: [{name: a, listen: 'h:1', gossipMode: off}]\ngossip: {mode: replicate, witnesses: 5, replicate: [kv]}",
+        "nodes: [{name: a, listen: 'h:1'}]\ngossip: {witnesses: 5}",
+        "nodes: [{name: a, listen: 'h:1', gossipMode: off}]\ngossip: {mode: replicate, witnesses: 5}",
         // Plaintext on this machine, in each spelling.
         "nodes: [{name: a, listen: '127.9.9.9:1'}, {name: b, listen: '[::1]:1'}, {name: c, listen: 'localhost:1'}]\n"
             + "gossip: {mode: protect, witnesses: 2}",
@@ -98,9 +97,6 @@ struct GossipTests {
         // One node whose peers are still to come.
         "nodes: [{name: a, listen: '127.0.0.1:1'}]\ngossip: {mode: protect, witnesses: 1}",
         "nodes: [{name: a, listen: '127.0.0.1:1'}]\ngossip: {mode: protect, witnesses: 9, discovery: 'localhost:2'}",
-        // One node in the mode is enough.
-        "nodes: [{name: a, listen: '127.0.0.1:1'}, {name: b, listen: '127.0.0.1:3', gossipMode: replicate}]\n"
-            + "gossip: {mode: observe, replicate: [perm]}",
     ])
     func isValid(text: String) {
         #expect(faults(text) == [])

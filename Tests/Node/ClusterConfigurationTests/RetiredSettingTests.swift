@@ -18,8 +18,7 @@ import Testing
     @Test func aFileThatNamesThemOpens() throws {
         let found = try settings(
             "limits.routeCacheBytes: 1MiB\ngossip: {mode: replicate, applyUnregister: true, replicate: [perm, kv]}")
-        #expect(found.cluster.gossip.replicate == [.kv])
-        #expect(unused(found.fileAccount) == RetiredSetting.all.map(\.name))
+        #expect(unused(found.fileAccount) == RetiredSetting.all.map(\.key))
     }
 
     @Test func variablesAndPropertiesThatNameThemAreAccepted() throws {
@@ -28,10 +27,10 @@ import Testing
         try overrides.add(environment: [
             "HEARSAY_GOSSIP_APPLY_UNREGISTER": "true", "HEARSAY_GOSSIP_REPLICATE": "kv,perm",
         ])
-        #expect(try settings("gossip: {mode: replicate}", overrides).cluster.gossip.replicate == [.kv])
+        #expect(try settings("gossip: {mode: replicate}", overrides).cluster.gossip.mode == .replicate)
         #expect(
             unused(overrides.account) == [
-                "limits.routeCacheBytes", "HEARSAY_GOSSIP_APPLY_UNREGISTER", "gossip.replicate.perm",
+                "limits.routeCacheBytes", "HEARSAY_GOSSIP_APPLY_UNREGISTER", "HEARSAY_GOSSIP_REPLICATE",
             ])
     }
 }

@@ -88,17 +88,6 @@ struct WrongGossipTests {
             "one key twice, and no path", pair + "  preSharedKeys:\n    - a\n    - ''\n    - a\n",
             "c.yaml:8: gossip.preSharedKeys: '' is not a valid path",
             "c.yaml:9: gossip.preSharedKeys: 'a' is already given on line 7"),
-        .init(
-            "words that cannot be replicated",
-            "nodes: [{name: a, listen: '127.0.0.1:1'}]\n"
-                + "gossip:\n  mode: replicate\n  replicate: [perms, topics, kv]\n",
-            "c.yaml:4: gossip.replicate: 'perms' is not one of kv",
-            "c.yaml:4: gossip.replicate: 'topics' is not one of kv"),
-        .init(
-            "one word twice",
-            "nodes: [{name: a, listen: '127.0.0.1:1'}]\n"
-                + "gossip:\n  mode: replicate\n  replicate:\n    - kv\n    - kv\n",
-            "c.yaml:6: gossip.replicate: 'kv' is already given on line 5"),
     ]
 
     static let security: [WrongFile] = [
@@ -208,9 +197,5 @@ struct WrongGossipTests {
             "nodes: [{name: a, listen: '127.0.0.1:1'}, {name: b, listen: '127.0.0.1:3', gossipMode: off}]\n"
                 + "gossip: {mode: protect, witnesses: 2}\n",
             "c.yaml:2: gossip.witnesses: is 2, but no other node gossips"),
-        .init(
-            "operations that nobody replicates", pair + "  replicate:\n    - kv\n",
-            "c.yaml:6: gossip.replicate: has no effect because no node is in mode replicate; "
-                + "set the mode or remove this key"),
     ]
 }

@@ -11,7 +11,7 @@ struct GossipCopyTests {
     private static let names = ["a", "b", "c"]
 
     private func runningCluster() -> CoreCluster {
-        let cluster = CoreCluster(Self.names, mode: .replicate) { $0.replicatesKeyValues = true }
+        let cluster = CoreCluster(Self.names, mode: .replicate)
         for node in cluster.nodes { cluster.register(1, at: node, timeout: .seconds(900)) }
         cluster.run(.seconds(5))
         return cluster

@@ -4,15 +4,12 @@ import Testing
 
 @testable import GossipCore
 
-@Suite("Gossip, replicate: [kv]: operators' writes reach every node")
+@Suite("Gossip: operators' writes reach every node")
 struct GossipOperationsTests {
     func cluster(
         _ names: [String] = ["a", "b", "c"], seed: UInt64 = 1, _ configure: (inout GossipSettings) -> Void = { _ in }
     ) -> CoreCluster {
-        let cluster = CoreCluster(names, mode: .replicate, seed: seed) {
-            $0.replicatesKeyValues = true
-            configure(&$0)
-        }
+        let cluster = CoreCluster(names, mode: .protect, seed: seed) { configure(&$0) }
         cluster.run(.seconds(3))
         return cluster
     }
@@ -191,21 +188,30 @@ struct GossipOperationsTests {
         #expect(values(cluster) == [["n/k": "later"], ["n/k": "later"]])
     }
 
-    @Test("what was there before replication is taken over, and is older than every write after the start")
+    @Test("a value without a stamp stays where it is and is reported, until somebody writes the key")
     func unstamped() {
-        let cluster = CoreCluster(["a", "b", "c"], mode: .replicate) { $0.replicatesKeyValues = true }
+        let cluster = CoreCluster(["a", "b", "c"], mode: .protect)
         cluster["a"].tables.keyValues = ["n/k": "v", "n/l": "w"]
         cluster["b"].tables.keyValues = ["n/l": "w"]
         for node in cluster.nodes { cluster.restore(node) }
-        cluster.run(.seconds(5))
+        cluster.run(.seconds(30))
+        #expect(values(cluster) == [["n/k": "v", "n/l": "w"], ["n/l": "w"], [:]])
+        func named(at node: CoreNode) -> [String] {
+            node.core.status(tables: node.tables, now: cluster.clock(node)).divergences
+                .filter { $0.isReported && $0.text.contains("has no timestamp") }.map { String($0.text.prefix(9)) }
+                .sorted()
+        }
+        #expect(cluster.nodes.map(named) == [[], ["a has n/k"], ["a has n/k", "a has n/l", "b has n/l"]])
         cluster.put("new", at: "k", cluster["c"])
+        cluster.put(nil, at: "l", cluster["c"])
         cluster.run(.seconds(5))
-        #expect(values(cluster) == Array(repeating: ["n/k": "new", "n/l": "w"], count: 3))
+        #expect(values(cluster) == Array(repeating: ["n/k": "new"], count: 3))
+        #expect(cluster.nodes.flatMap(named).isEmpty)
     }
 
     @Test("two different values from before replication change nothing and are reported, until somebody writes the key")
     func contested() throws {
-        let cluster = CoreCluster(["a", "b"], mode: .replicate) { $0.replicatesKeyValues = true }
+        let cluster = CoreCluster(["a", "b"], mode: .replicate)
         let long = String(repeating: "x", count: 1_000) + "\n"
         cluster["a"].tables.keyValues = ["n/k": "1"]
         cluster["b"].tables.keyValues = ["n/k": long]
@@ -296,31 +302,26 @@ struct GossipOperationsTests {
     }
 
     @Test(
-        "without the flags, and in the modes below, nothing is written and nothing is told",
+        "permissions are never copied, and key-values from mode protect on",
         arguments: [GossipMode.observe, .protect, .replicate])
-    func unflagged(mode: GossipMode) {
-        let cluster = CoreCluster(["a", "b"], mode: mode) {
-            // The flags count in mode replicate only.
-            $0.replicatesKeyValues = mode != .replicate
-        }
+    func byMode(mode: GossipMode) {
+        let cluster = CoreCluster(["a", "b"], mode: mode)
         for node in cluster.nodes { cluster.register(1, at: node) }
         cluster.run(.seconds(3))
         cluster.put("v", at: "k", cluster["a"])
         cluster.wipe(1, at: cluster["a"])
         cluster.run(.seconds(20))
-        #expect(cluster["b"].tables.keyValues.isEmpty && cluster["b"].tables.wiped.isEmpty)
-        #expect(
-            cluster.nodes.allSatisfy {
-                $0.core.keyValueStamps?.needFile != true && $0.core.writes.operations.count == 0
-            })
+        #expect(cluster["b"].tables.keyValues == (mode == .observe ? [:] : ["n/k": "v"]))
+        #expect(cluster["b"].tables.wiped.isEmpty)
+        #expect(cluster.nodes.allSatisfy { ($0.core.keyValueStamps == nil) == (mode == .observe) })
         let kinds = cluster["b"].core.status(tables: cluster["b"].tables, now: cluster.clock(cluster["b"]))
             .divergences.map(\.kind)
-        #expect(kinds == [.permission, .keyValue])
+        #expect(kinds == (mode == .observe ? [.permission, .keyValue] : [.permission]))
     }
 
-    @Test("a node with the flag takes nothing from one without, and gives it nothing")
+    @Test("a node in mode protect takes nothing from one in mode observe, and gives it nothing")
     func mixed() {
-        let cluster = CoreCluster(["a", "b"], mode: .replicate) { $0.replicatesKeyValues = $0.node == "a" }
+        let cluster = CoreCluster(["a", "b"], mode: .protect) { if $0.node == "b" { $0.mode = .observe } }
         cluster.run(.seconds(3))
         cluster.put("v", at: "k", cluster["a"])
         cluster.put("w", at: "l", cluster["b"])

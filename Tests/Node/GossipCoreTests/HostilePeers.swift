@@ -85,8 +85,8 @@ final class HostilePeers {
             tally.signs += 1
         case .learn(let batch, _): for learned in batch where learned.usableUntil > now { learn(learned) }
         case .extend(_, let until, _): #expect(until <= now + GossipLimits.longestTimeout)
-        case .applyKeyValues, .forgotDeletions:
-            Issue.record("nothing of what operators do is replicated here: \(directive)")
+        case .applyKeyValues(let writes): #expect(core.settings.mode >= .protect && writes.allSatisfy { $0.hlc > 0 })
+        case .forgotDeletions: #expect(core.settings.mode >= .protect)
         case .evidence, .learnedEvidence, .forget, .state, .event: break
         }
     }

@@ -5,14 +5,18 @@ import Testing
 
 /// Node a starts without a store, beside b and c.
 @Suite struct KeyValueCopyTests {
-    private func cluster(b: [String: String], c: [String: String], replicates: Bool = false)
-        -> CoreCluster
-    {
-        let cluster = CoreCluster(["a", "b", "c"], mode: replicates ? .replicate : .protect) {
-            $0.replicatesKeyValues = replicates
-        }
+    /// By default the values have no stamps, as in a store of Apache's NameServer.
+    private func cluster(b: [String: String], c: [String: String], isStamped: Bool = false) -> CoreCluster {
+        let cluster = CoreCluster(["a", "b", "c"], mode: .protect)
         for (name, values) in [("b", b), ("c", c)] {
-            for (key, value) in values.sorted(by: <) { cluster.put(value, at: key, cluster[name]) }
+            for (key, value) in values.sorted(by: <) {
+                if isStamped {
+                    cluster.put(value, at: key, cluster[name])
+                } else {
+                    cluster[name].tables.keyValues["n/\(key)"] = value
+                }
+            }
+            if !isStamped { cluster.restore(cluster[name]) }
         }
         cluster.restart(cluster["a"], incarnation: 9)
         cluster["a"].core.copyKeyValuesAtStart()
@@ -29,12 +33,12 @@ import Testing
         #expect(keyValuesWhenReady(cluster) == ["same": "1"])
     }
 
-    @Test(arguments: [false, true]) func copiesValuesLongerThanAFrameFromOnePeer(replicates: Bool) {
+    @Test(arguments: [false, true]) func copiesValuesLongerThanAFrameFromOnePeer(isStamped: Bool) {
         let values = ["long": String(repeating: "队列", count: 25_000), "empty": ""]
-        let cluster = cluster(b: values, c: values, replicates: replicates)
+        let cluster = cluster(b: values, c: values, isStamped: isStamped)
         #expect(keyValuesWhenReady(cluster) == values)
         #expect(cluster.framesByKind[GossipMessage.Kind.keyValues.rawValue] == 3)
-        #expect(cluster["a"].applied.contains { $0.hlc > 0 } == replicates)
+        #expect(cluster["a"].applied.contains { $0.hlc > 0 } == isStamped)
     }
 
     @Test func keepsWhatWasWrittenMeanwhile() {

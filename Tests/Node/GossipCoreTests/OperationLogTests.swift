@@ -95,18 +95,18 @@ struct OperationLogTests {
         #expect(from.operations(after: cursor).keyValues.count == 1)
     }
 
-    @Test("two values from before replication are contested, in either order, until a write decides")
+    @Test("a peer's value without a stamp changes nothing, unless it is copied to a node without a store")
     func contested() {
         var log = OperationLog()
-        #expect(log.join(put("x", 0, "a"), at: Self.wall) == .adopted)
-        #expect(log.join(put("x", 0, "b"), at: Self.wall) == .adopted)
         let key = OperationLog.Key(namespace: "n", key: "k")
-        #expect(log[key]?.winner?.value == "x" && log.contested.isEmpty)
-        #expect(log.join(put("y", 0, "c"), at: Self.wall) == .adopted)
-        #expect(log[key]?.winner == nil && log.contested == [key])
-        #expect(log.operations(after: 0).keyValues.map(\.value) == ["x", "y"])
-        #expect(log.join(put("x", 1), at: Self.wall) == .adopted)
-        #expect(log[key]?.winner?.value == "x" && log.contested.isEmpty)
+        #expect(log.join(put("x", 0, "a"), at: Self.wall) == .contested && log.count == 0)
+        let copies = [log.copy(put("x", 0, "a")), log.copy(put("y", 0, "b"))]
+        #expect(copies == [true, false])
+        #expect(log.join(put("x", 0, "b"), at: Self.wall) == .known)
+        #expect(log.join(put("y", 0, "c"), at: Self.wall) == .contested)
+        #expect(log.operations(after: 0).keyValues == [put("x", 0, "a")])
+        #expect(log.join(put("z", 1), at: Self.wall) == .adopted)
+        #expect(log.join(put("y", 0, "c"), at: Self.wall) == .known && log[key]?.value == "z")
     }
 
     @Test("deletions are kept for seven days; what is older than a forgotten one is quarantined")
@@ -122,7 +122,7 @@ struct OperationLogTests {
         #expect(log.count == 0 && log.bytes == 0 && log.tombstones.isEmpty)
         // A node that was away for eight days comes back with what was deleted meanwhile, and with a newer key.
         #expect(log.join(put("x", Self.now + 1), at: later) == .quarantined)
-        #expect(log.join(put("x", 0), at: later) == .quarantined)
+        #expect(log.join(put("x", 0), at: later) == .contested)
         #expect(log.join(put(nil, Self.now + 1), at: later) == .known)
         #expect(log.join(put("y", Self.now + 6, key: "other"), at: later) == .adopted)
         #expect(log.sortedKeys.map(\.key) == ["other"])
@@ -184,8 +184,23 @@ struct OperationLogTests {
         // What was lost is lost for the next life, too, and unknown to programs that pass over stamps above the highest.
         #expect(again.stamps.entries.values.filter { $0.stamp >= HybridClock.highest }.count == 1)
         var third = OperationLog()
-        #expect(restored(&third, ["k": "x", "l": "edited", "o": "old"], again.stamps) { _ in } == ["l"])
+        #expect(restored(&third, ["k": "x", "l": "edited", "o": "old"], again.stamps) { _ in } == [])
         #expect(third.lost == again.lost)
+    }
+
+    @Test("a value without a stamp that has changed again gives way to no write before that start")
+    func lostTwice() {
+        var (first, second, emptied) = (OperationLog(), OperationLog(), OperationLog())
+        #expect(restored(&first, ["k": "x"], KeyValueStamps()) { _ in } == ["k"])
+        var kept = KeptStamps()
+        kept.stamps = first.stamps
+        let later = WallTime(milliseconds: Self.wall.milliseconds + 2_000)
+        _ = second.restore(["n": ["k": "newest"]], node: "a", stamps: kept, at: later)
+        let between = put("older", Self.now + (1_000 << 16), "b")
+        #expect(first.join(between, at: later) == .adopted && second.join(between, at: later) == .contested)
+        // Without kvConfig.json, nothing of the value is left to protect.
+        _ = emptied.restore([:], node: "a", stamps: kept, at: later)
+        #expect(emptied.lost.isEmpty)
     }
 
     @Test(

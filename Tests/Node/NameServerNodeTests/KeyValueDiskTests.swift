@@ -21,7 +21,6 @@ import Testing
             var options = ClusterOptions(seed: 5)
             (options.mode, options.hasShadows, options.brokers, options.clients) = (.replicate, false, 1, 0)
             options.adjustNode = { options, _ in
-                options.gossip?.settings.replicatesKeyValues = true
                 options.http = HTTPOptions(listen: Address(host: options.listen.host, port: 9_878))
             }
             cluster = Cluster(options: options)
@@ -182,7 +181,7 @@ import Testing
             let adjust = first.adjust
             first.adjust = {
                 adjust?(&$0)
-                $0.gossip?.settings.replicatesKeyValues = false
+                $0.gossip?.settings.mode = .observe
             }
             first.start()
             first.adjust = adjust

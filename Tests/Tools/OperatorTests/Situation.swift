@@ -61,6 +61,8 @@ struct Situation: Sendable, CustomTestStringConvertible {
         Situation(name: "half-drained", mode: .off, faults: [drain(at: 0b011)]),
         Situation(name: "half-wiped", faults: [halfWipe]),
         Situation(name: "half-wiped-at-apache", mode: .off, servers: [0: .apache5], faults: [halfWipe]),
-        Situation(name: "half-written-key", faults: [.command(.putKeyValue("shop/colour", "red"), nodes: 0b011)]),
+        Situation(
+            name: "half-written-key", mode: .observe,
+            faults: [.command(.putKeyValue("shop/colour", "red"), nodes: 0b011)]),
     ]
 }

@@ -28,14 +28,11 @@ struct InvariantTests {
         #expect(result.additions >= 18)
     }
 
-    /// With `replicate: [kv]` operators' writes reach all nodes, and the latest wins. (Seeds with many commands.)
+    /// Operators' writes reach all nodes, and the latest wins. (Seeds with many commands.)
     @Test(.slow, arguments: [3, 26, 111] as [UInt64])
     func replicatesWrites(seed: UInt64) {
         var options = Self.options(.replicate, seed: seed)
         options.duration = .seconds(300)
-        options.cluster.adjustNode = { options, _ in
-            options.gossip?.settings.replicatesKeyValues = true
-        }
         let result = Simulation(options).run()
         #expect(result.violation == nil, "seed \(seed): \(result.violation!)")
     }

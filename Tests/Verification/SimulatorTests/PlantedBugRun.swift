@@ -81,11 +81,9 @@ struct PlantedBugRun: Decodable, Sendable {
         case "oneWitness", "learnedOnOneWord", "provisionalForEver":
             cluster.adjustNode = { options, _ in options.gossip?.settings.witnesses = 2 }
         case "usualTimeoutShown": (cluster.nomads, cluster.hasOwnTimeouts) = (1, true)
-        case "lastArrivalWins", "deletionsUndone":
-            cluster.adjustNode = { options, _ in options.gossip?.settings.replicatesKeyValues = true }
         case "anyKeyFits": cluster.traits = [.strangers]
         case "timingsUntold": cluster.traits = [.mistakes]
-        case "editsGiveWay": cluster.traits = [.tampering, .replicateKeyValues]
+        case "editsGiveWay": cluster.traits = [.tampering]
         case "oneBrokerMore": cluster.traits = [.refusals]
         case "returnUntold": cluster.traits = [.accounts]
         default: break

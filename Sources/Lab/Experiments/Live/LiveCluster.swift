@@ -89,9 +89,7 @@ struct LiveCluster {
         let isGraceGiven = scenario.gossipSettings.contains { $0.key == "closeGrace" }
         if !isGraceGiven { lines.append("  closeGrace: \(milliseconds(.seconds(1)))") }
         if isInsecure { lines.append("  insecure: true") }
-        // cluster.yaml does not take what has no effect in the mode.
-        let decided = ["mode", "period"] + (arm == .replicate ? [] : ["replicate"])
-        for setting in scenario.gossipSettings where !decided.contains(setting.key) {
+        for setting in scenario.gossipSettings where !["mode", "period"].contains(setting.key) {
             // The node divides unreachableAfter and drainAfter itself, because cluster.yaml accepts no less than 5 s.
             let grace = setting.key == "closeGrace" ? Duration(yaml: setting.value) : nil
             lines.append("  \(setting.key): \(grace.map(milliseconds) ?? setting.value)")

@@ -86,7 +86,7 @@ extension Scenario {
         }
         let retired = document?.removeRetiredSettings() ?? []
         var result = ScenarioReader(document, log).read(topicLimit: topicLimit)
-        result.scenario.warnings += retired.map { "\($0.setting.name) has no effect: \($0.setting.reason)" }
+        result.scenario.warnings += retired.map { "\($0.setting.key) has no effect: \($0.setting.reason)" }
         try log.check()
         return result
     }
@@ -145,7 +145,7 @@ private enum ConsumerKey: String, SectionKey {
 }
 
 private enum GossipKey: String, SectionKey {
-    case period, closeGrace, witnesses, outageShare, replicate, gateUnknownTopics
+    case period, closeGrace, witnesses, outageShare, gateUnknownTopics
     case unreachableAfter
     static let section = "gossip"
 }
@@ -379,9 +379,6 @@ private struct ScenarioReader {
             case .witnesses: value = String(reader.integer(key, in: 1...Scenario.Limits.nodes - 1, default: 1))
             case .outageShare: value = String(reader.integer(key, in: 0...100, default: 50))
             case .gateUnknownTopics: value = String(reader.boolean(key, default: false))
-            case .replicate:
-                let words: [GossipConfiguration.Operation] = reader.choices(key, limit: 2)
-                value = "[\(words.map(\.rawValue).joined(separator: ", "))]"
             }
             return Scenario.Setting(key: key.rawValue, value: value)
         }

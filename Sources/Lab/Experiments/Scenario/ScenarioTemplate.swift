@@ -68,7 +68,6 @@ package enum ScenarioTemplate {
               # closeGrace: 1s
               # witnesses: 1
               # outageShare: 50
-              # replicate: [kv]                 # arm replicate only: also replicate key-values; default: none
               # gateUnknownTopics: true         # default: not set
             # probes:          # in all arms except stock and apache
             #   drainAfter: 8s # drain a broker that is silent for this long

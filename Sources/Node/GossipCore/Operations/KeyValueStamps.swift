@@ -19,28 +19,15 @@ package struct KeyValueStamps: Hashable, Sendable {
     /// Stamp of the latest deletion that was forgotten.
     fileprivate(set) var forgotten: UInt64 = 0
 
-    /// The namespaces whose writes are recorded; nil for all. The stamps of others are kept for when they are replicated again.
-    package var recordedNamespaces: Set<String>?
+    /// False at a node that does not replicate. It only keeps the stamps for when it replicates again.
+    package var recordsWrites = true
 
     /// None.
     package init() {}
 
-    /// Whether they need a file. Where only one namespace is replicated, there is none until that is written to.
-    package var needFile: Bool { recordedNamespaces == nil || forgotten > 0 || !entries.isEmpty }
-
-    /// Removes and returns the stamps of the namespaces that match.
-    mutating func take(where matches: (_ namespace: String) -> Bool) -> KeyValueStamps {
-        var taken = KeyValueStamps()
-        taken.entries = entries.filter { matches($0.key.namespace) }
-        for key in taken.entries.keys { entries[key] = nil }
-        return taken
-    }
-
-    mutating func add(_ other: KeyValueStamps) { entries.merge(other.entries) { own, _ in own } }
-
     /// A write with its stamp; 0 for a peer's value from before replication.
     package mutating func record(namespace: String, key: String, value: String?, stamp: UInt64, node: String) {
-        guard recordedNamespaces?.contains(namespace) ?? true else { return }
+        guard recordsWrites else { return }
         let key = OperationLog.Key(namespace: namespace, key: key)
         if let known = entries[key]?.stamp, stamp > 0, known < HybridClock.highest, stamp < known { return }
         let entry = Entry(stamp: stamp, node: node, valueHash: value.map(Self.hash))
@@ -149,22 +136,22 @@ extension OperationLog {
         var stamps = KeyValueStamps()
         stamps.forgotten = forgotten
         for key in sortedKeys {
-            guard let register = self[key], let claim = register.winner else { continue }
+            guard let register = self[key] else { continue }
             stamps.entries[key] = KeyValueStamps.Entry(
-                stamp: register.stamp, node: claim.node, valueHash: claim.value.map(KeyValueStamps.hash))
+                stamp: register.stamp, node: register.node, valueHash: register.value.map(KeyValueStamps.hash))
         }
         for (key, bound) in lost {
             // Programs that know nothing of lost stamps pass over what is above the highest one.
             stamps.entries[key] = KeyValueStamps.Entry(
                 stamp: HybridClock.highest | bound, node: "",
-                valueHash: self[key]?.winner?.value.map(KeyValueStamps.hash))
+                valueHash: self[key]?.value.map(KeyValueStamps.hash))
         }
         return stamps
     }
 
     /// What the tables hold at the start, with the stamps that were kept.
     ///
-    /// - Returns: the highest stamp, and the keys whose last write has none any more, in order.
+    /// - Returns: the highest stamp, and the keys that are found without a stamp for the first time, in order.
     mutating func restore(
         _ values: [String: [String: String]], node: String, stamps kept: KeptStamps, at wall: WallTime
     ) -> (highest: UInt64, lost: [Key]) {
@@ -174,16 +161,18 @@ extension OperationLog {
         var lost: [(key: Key, bound: UInt64?)] = []
         for (key, entry) in stamps.entries.sorted(by: { $0.key < $1.key }) {
             let value = values[key.namespace]?[key.key]
-            if entry.stamp >= HybridClock.highest {
+            let isLost = entry.stamp >= HybridClock.highest
+            if value.map(KeyValueStamps.hash) != entry.valueHash {
+                guard value != nil || kept.hasAllValues else { continue }
+                highest = max(highest, isLost ? 0 : entry.stamp)
+                lost.append((key, nil))
+            } else if isLost {
                 lost.append((key, entry.stamp & (HybridClock.highest - 1)))
-            } else if value.map(KeyValueStamps.hash) == entry.valueHash {
+            } else {
                 highest = max(highest, entry.stamp)
                 record(
                     KVOperation(
                         namespace: key.namespace, key: key.key, value: value, hlc: entry.stamp, node: entry.node))
-            } else if value != nil || kept.hasAllValues {
-                highest = max(highest, entry.stamp)
-                lost.append((key, nil))
             }
         }
         for (namespace, pairs) in values.sorted(by: { $0.key < $1.key }) {
@@ -196,6 +185,6 @@ extension OperationLog {
         }
         let now = max(HybridClock.reading(wall), highest) + 1
         for (key, bound) in lost { restore(lost: key, before: bound ?? now) }
-        return (highest, lost.map(\.key).sorted())
+        return (highest, lost.filter { $0.bound == nil }.map(\.key).sorted())
     }
 }

@@ -26,7 +26,7 @@ struct OperationLog {
         case adopted
         /// It would bring a key back that may have been deleted so long ago that nobody remembers.
         case quarantined
-        /// This node's own write of the key has lost its stamp, so that nobody knows which is newer.
+        /// It differs from what this node has, and one of the two has no stamp, so that nobody knows which is newer.
         case contested
         /// It exceeds a limit.
         case refused
@@ -41,8 +41,6 @@ struct OperationLog {
     static let tombstoneLife: Duration = .seconds(7 * 86_400)
 
     private var keyValues: [Key: KeyValueEntry] = [:]
-    /// Keys with two values from before replication.
-    private(set) var contested: Set<Key> = []
     private(set) var tombstones: Set<Key> = []
     /// The latest deletion that has been forgotten. A key that is not known here and was written before may have been deleted.
     private(set) var forgotten: UInt64 = 0
@@ -67,20 +65,22 @@ struct OperationLog {
     // MARK: Key-values
 
     /// Joins an operation of a peer to its key's register.
+    ///
+    /// A value without a stamp is never adopted. If this node lacks the key, it may have deleted it later, also without a stamp.
     mutating func join(_ operation: KVOperation, at wall: WallTime) -> Outcome {
         guard operation.hlc < HybridClock.highest, operation.hlc > 0 || operation.value != nil else { return .refused }
         let key = Key(namespace: operation.namespace, key: operation.key)
-        if let bound = lost[key], operation.hlc < bound {
-            let own = keyValues[key]?.register.winner ?? KeyValueRegister.Claim(value: nil, node: "")
-            if !own.hasValue(of: KeyValueRegister.Claim(value: operation.value, node: "")) { return .contested }
-        }
+        // Compares bytes, because equivalent Unicode strings have different digests.
+        var differs: Bool { self[key]?.value.map { Array($0.utf8) } != operation.value.map { Array($0.utf8) } }
+        if operation.hlc == 0 { return self[key]?.stamp ?? 0 == 0 && differs ? .contested : .known }
+        if let bound = lost[key], operation.hlc < bound, differs { return .contested }
         if var register = keyValues[key]?.register {
             guard register.join(KeyValueRegister(operation)) else { return .known }
             return put(register, at: key) ? .adopted : .refused
         }
         if operation.value == nil {
             if Self.isOver(operation.hlc, at: wall) { return .known }
-        } else if forgotten > 0, operation.hlc <= forgotten {
+        } else if operation.hlc <= forgotten {
             return .quarantined
         }
         return put(KeyValueRegister(operation), at: key) ? .adopted : .refused
@@ -90,6 +90,12 @@ struct OperationLog {
     mutating func record(_ operation: KVOperation) {
         let key = Key(namespace: operation.namespace, key: operation.key)
         put(KeyValueRegister(operation), at: key, isLimited: false)
+    }
+
+    /// Takes a value without a stamp into a node that has no store, unless the key is known. Returns whether it did.
+    mutating func copy(_ operation: KVOperation) -> Bool {
+        let key = Key(namespace: operation.namespace, key: operation.key)
+        return self[key] == nil && put(KeyValueRegister(operation), at: key, isLimited: false)
     }
 
     @discardableResult
@@ -105,7 +111,6 @@ struct OperationLog {
         bytes += growth
         lost[key] = nil
         keyValues[key] = KeyValueEntry(register: register, sequence: enter(key))
-        if register.isContested { contested.insert(key) } else { contested.remove(key) }
         if register.isDeletion { tombstones.insert(key) } else { tombstones.remove(key) }
         if tombstones.count > GossipLimits.tombstonesOfKeys { forgetOldest() }
         return true
@@ -170,16 +175,11 @@ struct OperationLog {
         let start = journal.partitioningIndex { $0.sequence > cursor }
         for (sequence, key) in journal[start...] {
             guard let entry = keyValues[key], entry.sequence == sequence else { continue }
-            let operations = entry.register.operations(key)
-            guard operations.allSatisfy(\.isCarriable) else { continue }
-            let size = operations.reduce(0) { $0 + $1.encodedSize }
-            // Two values of a contested key may together exceed a frame: then they stay where they are.
-            guard size <= WireLimits.frameBytes - GossipMessage.Operations.overhead else { continue }
-            guard size <= room, answer.keyValues.count + operations.count <= WireLimits.operations else {
-                return answer
-            }
-            room -= size
-            answer.keyValues += operations
+            let operation = entry.register.operation(key)
+            guard operation.isCarriable else { continue }
+            guard operation.encodedSize <= room, answer.keyValues.count < WireLimits.operations else { return answer }
+            room -= operation.encodedSize
+            answer.keyValues.append(operation)
             answer.nextCursor = sequence
         }
         return answer

@@ -36,8 +36,6 @@ package struct GossipCounters: Hashable, Sendable {
     package var busyAnswers = 0
     /// Warnings that the tables of this node and of a peer differ.
     package var alarms = 0
-    /// The key-values that the node has copied at its start.
-    package var copiedKeyValues = 0
 
     /// Each counter with its name, in the order of a node's status.
     package var named: [(name: String, value: Int)] {

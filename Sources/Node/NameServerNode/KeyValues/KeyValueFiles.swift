@@ -86,14 +86,14 @@ struct KeyValueFiles {
         guard !lost.isEmpty || stamps.isDamaged else { return }
         // Since when a stamp is lost must be known after the next start, too.
         isUnfit = true
-        log.stampsLost(of: lost, aside: aside.count > asideCount ? aside.last?.path : nil)
+        log.stampsLost(of: lost, isDamaged: stamps.isDamaged, aside: aside.count > asideCount ? aside.last?.path : nil)
     }
 
     /// For a node that replicates nothing: all stamps, if a crash has left some in the journal, which is about to be emptied.
     mutating func unsavedStamps(on platform: any Platform, _ log: NodeLog) -> KeyValueStamps? {
         guard found.forgotten > 0 || found.changes.contains(where: { !$0.node.isEmpty }) else { return nil }
         var stamps = stamps(on: platform, log).stamps
-        stamps.recordedNamespaces = []
+        stamps.recordsWrites = false
         return stamps
     }
 

@@ -43,8 +43,7 @@ final class KeyValueImage: @unchecked Sendable {
             }
         }
         let content = file.encoded()
-        let encodedStamps = stamps?.needFile == true ? stamps?.encoded() : nil
-        return Files(keyValues: content, hash: KeyValueRecord.hash(of: content), stamps: encodedStamps)
+        return Files(keyValues: content, hash: KeyValueRecord.hash(of: content), stamps: stamps?.encoded())
     }
 }
 

@@ -67,15 +67,16 @@ extension NodeLog {
             metadata: ["file": "\(path)", "error": "\(error)"])
     }
 
-    func stampsLost(of keys: [String], aside: String?) {
+    /// Without damage this is no warning, because every store of Apache's NameServer or of another mode starts that way.
+    func stampsLost(of keys: [String], isDamaged: Bool, aside: String?) {
         var metadata: Logger.Metadata = ["keys": "\(keys.isEmpty ? "none" : Self.named(keys))"]
         if let aside { metadata["aside"] = "\(aside)" }
-        logger.warning(
-            """
+        let text = """
             these key-values have no timestamps: they were written without replication or by hand, or the timestamps \
-            were lost. If a peer has a different value, hearsay status reports it, and each node keeps its own until \
-            you set the key again
-            """, metadata: metadata)
+            were lost. If a peer lacks one or has a different value, hearsay status reports it, and each node keeps its \
+            own until you set the key again
+            """
+        if isDamaged { logger.warning(text, metadata: metadata) } else { logger.notice(text, metadata: metadata) }
     }
 
     func keyValuesNotWritten(_ error: PlatformError) {

@@ -46,7 +46,6 @@ extension NodeSource {
         case "nodes.gossip", "timings.heartbeat": return mode == .off ? "gossip is off" : nil
         case _ where section == "gossip" && mode == .off: return "gossip is off"
         case "gossip.closeGrace", "gossip.witnesses": return mode == .observe ? "the gossip mode is observe" : nil
-        case "gossip.replicate": return mode == .replicate ? nil : "the gossip mode is not replicate"
         case "gossip.portOffset":
             let isUsed = cluster.nodes.contains {
                 $0.gossip == NodeConfiguration.defaultGossip(besides: $0.listen, offset: cluster.gossip.portOffset)

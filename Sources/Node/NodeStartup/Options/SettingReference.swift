@@ -129,8 +129,6 @@ package struct SettingReference {
         "gossip.discovery": .init(
             "`host:port`: every address of this DNS name is also a peer. It is resolved every 30 s. "
                 + "A disconnected peer whose address has left it is forgotten"),
-        "gossip.replicate": .init(
-            "What mode `replicate` copies besides registrations: `kv` (key-values)"),
         "gossip.witnesses": .init(
             """
             How many peers must have received a heartbeat to keep a broker. More than 1 protects against one faulty \

@@ -8,8 +8,11 @@ import Remoting
 package enum ClusterChange: String, Sendable {
     case drains
     case keyValues = "kv"
-    /// Gossip never copies it: a setting, a write permission, or the deletion of a topic.
+    /// Gossip never copies it: a setting, a write permission, the deletion of a topic, or a key-value that is too long.
     case local
+
+    /// The most bytes of a namespace or key, and of a value, that gossip carries. They are those of `WireLimits`.
+    private static let longest = (name: 1_024, value: 32_768)
 
     /// The narrowest kind that covers all of these requests; nil if they only read.
     package init?(_ requests: [RemotingCommand]) {
@@ -22,8 +25,14 @@ package enum ClusterChange: String, Sendable {
         switch request.code {
         case RequestCode.getKVConfig, RequestCode.getKVListByNamespace, RequestCode.getNameServerConfig: nil
         case RequestCode.putKVConfig, RequestCode.deleteKVConfig:
-            request["namespace"] == DrainMark.namespace ? .drains : .keyValues
+            isTooLong(request) ? .local : request["namespace"] == DrainMark.namespace ? .drains : .keyValues
         default: .local
+        }
+    }
+
+    private static func isTooLong(_ request: RemotingCommand) -> Bool {
+        [("namespace", longest.name), ("key", longest.name), ("value", longest.value)].contains { field, limit in
+            request[field]?.utf8.count ?? 0 > limit
         }
     }
 
@@ -32,7 +41,7 @@ package enum ClusterChange: String, Sendable {
 
     /// Whether a node in this gossip mode can replicate such changes.
     package func isReplicated(inMode mode: String?) -> Bool {
-        mode == "replicate" && self != .local || mode == "protect" && self == .drains
+        self != .local && (mode == "protect" || mode == "replicate")
     }
 
     /// Those of the named nodes that gossip will not bring the change to.
@@ -46,8 +55,9 @@ package enum ClusterChange: String, Sendable {
             let links = sources.compactMap { $0.introduction?.peer(name) }
             // A node that is down gets the drains from its peers when it starts.
             if self == .drains, node?.failure != nil, !sources.isEmpty { return false }
-            return !links.contains { $0.connected && isReplicated(inMode: $0.mode) }
-                || node.flatMap(isReplicated(by:)) == false
+            guard links.contains(where: { $0.connected && isReplicated(inMode: $0.mode) }) else { return true }
+            // A node of 0.10.0 does not report what it copies. That is always the drains, but by default no key-values.
+            return !(node.flatMap(isReplicated(by:)) ?? (self == .drains))
         }
     }
 }

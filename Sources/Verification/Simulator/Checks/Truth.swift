@@ -140,7 +140,6 @@ package final class Truth {
         if count == requests[index], tick == ticks[index], shadowTick == shadowTicks[index] { return }
         if requests[index] < 0 || tick != ticks[index] || shadowTick != shadowTicks[index] {
             changed.append(index)
-            node.noteCopy()
             for broker in cluster.allBrokers { look(at: broker, in: server, of: node) }
             noteGroupsWithoutQueues(at: node, server)
         }

@@ -41,12 +41,6 @@ public final class SimulatedNode: SimulatedMachine {
     private(set) var rememberedBrokers: [String] = []
     /// The milliseconds that earlier processes had waited for each of them.
     private(set) var earlierWaits: [String: Int64] = [:]
-    /// Its key-values just after it copied those of its peers, which a node does once, when it starts without any.
-    private(set) var copiedKeyValues: [String: [String: String]] = [:]
-    /// The life in which it did that; 0 for none.
-    private(set) var copiedIn = 0
-    /// Whether the running process started without key-values.
-    private var startedEmpty = false
     /// How often its configuration was edited and reloaded, over all its lives.
     private(set) var reloads = 0
     /// Whether it does anything.
@@ -81,17 +75,8 @@ public final class SimulatedNode: SimulatedMachine {
             platform.mirroredPorts = [address.port]
         }
         node = makeNode(on: platform)
-        startedEmpty = node?.inspectTables { $0.keyValueTable.isEmpty } == true
         let shadowFollowsApache = shadow?.inspectTables { $0.detector.policy == .apache } == true
         platform.shadow?.keepsConnections = shadowFollowsApache && startedWith?.removesAsStock == false
-    }
-
-    /// Sets `copiedKeyValues` if the node has just copied them.
-    func noteCopy() {
-        guard startedEmpty, copiedIn != starts, let node,
-            node.inspectGossip({ $0.counters.copiedKeyValues > 0 }) == true
-        else { return }
-        (copiedIn, copiedKeyValues) = (starts, node.inspectTables { $0.keyValueTable })
     }
 
     /// The phase of the running process.

@@ -15,7 +15,7 @@ package enum Trait: String, CaseIterable, Sendable {
     case supportActingMaster, orderMessageEnable, returnOrderTopicConfigToBroker, enableAllTopicList, enableTopicList
     case deleteTopicWithBrokerRegistration, notifyMinBrokerIdChanged, needWaitForService
     // Ours.
-    case replicateKeyValues, twoWitnesses, gateUnknownTopics
+    case twoWitnesses, gateUnknownTopics
     /// A limit so low that registrations of fifty topics count as large.
     case tightLimits
     /// Nodes list no peers, and find them under one name.
@@ -96,7 +96,7 @@ package enum Trait: String, CaseIterable, Sendable {
     /// Those that change a setting of the nodes.
     fileprivate static let settings = Set(
         properties.map(\.trait) + [
-            .replicateKeyValues, .twoWitnesses, .gateUnknownTopics,
+            .twoWitnesses, .gateUnknownTopics,
             .tightLimits, .discovery, .storedSettings, .refusals, .noProbes, .views, .drainAfter,
         ])
 
@@ -113,8 +113,9 @@ package enum Trait: String, CaseIterable, Sendable {
     }
 
     /// Draws whether a world has it. Tests name seeds for the worlds that they give, so each trait keeps its place in the sequence
-    /// of draws, and three places are unused.
+    /// of draws, and four places are unused.
     fileprivate func draw(oneIn rarity: Int, _ random: inout SeededGenerator) -> Bool {
+        if self == .twoWitnesses { _ = random.next() }
         if [.twoWitnesses, .gateUnknownTopics, .strangers].contains(self) { _ = random.next() }
         return random.below(rarity) == 0
     }
@@ -181,7 +182,6 @@ extension ClusterOptions {
         }
         if traits.contains(.twoWitnesses) { setup.gossip.witnesses = 2 }
         setup.gossip.gateUnknownTopics = traits.contains(.gateUnknownTopics)
-        if traits.contains(.replicateKeyValues) { setup.gossip.replicate.insert(.kv) }
     }
 
     /// Applies the traits that no setting can express.

@@ -98,7 +98,7 @@ final class Tamperer: Invariant {
             complaint = "\(node.host.name) has lost the stamp of a value, after \(tampering)"
         }
         // The file may have a peer's write that the journal never had, and then counts.
-        for change in found.changes where node.node?.inspectGossip({ $0.settings.replicatesKeyValues }) == true {
+        for change in found.changes where node.replicatesKeyValues {
             let value = node.keyValues[change.namespace]?[change.key]
             if value == file?.configTable[change.namespace]?[change.key] {
                 expected[change.namespace]?[change.key] = value
@@ -111,7 +111,7 @@ final class Tamperer: Invariant {
 
     /// What is in force is on the disk, but for the writes of other nodes; the disk may have a later one.
     private func lostWrite(of node: SimulatedNode, _ stored: Table) -> String? {
-        guard node.node?.inspectGossip({ $0.settings.replicatesKeyValues }) != true else { return nil }
+        guard !node.replicatesKeyValues else { return nil }
         let (held, stored) = (node.keyValues[Tampering.namespace] ?? [:], stored[Tampering.namespace] ?? [:])
         return (0..<Tampering.keys).map { "\($0)" }.first {
             held[$0] != stored[$0] && deeds(on: $0).allSatisfy(\.isAcknowledged)

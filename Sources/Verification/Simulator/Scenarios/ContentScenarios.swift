@@ -17,7 +17,7 @@ extension FaultScenario {
         FaultScenario(
             number: 19, name: "half-done-commands",
             title: "WIPE_WRITE_PERM reaches 2 of 3 nodes; a key-value write reaches 1 of 3",
-            limits: "does not cover replicate: [kv], or a node that returns after 8 days",
+            limits: "does not cover a node that returns after 8 days",
             script: halfDoneCommands),
         FaultScenario(
             number: 20, name: "new-master",
@@ -71,12 +71,14 @@ extension FaultScenario {
         stage.at(100, .command(.wipeWritePermission(broker: "broker-1"), nodes: 0b011))
         stage.at(120, .command(.putKeyValue("orders", "broker-1:4"), nodes: 0b001))
         stage.run(until: 200)
-        for (kind, time) in [(DivergenceKind.permission, 100.0), (.keyValue, 120)] where run.gossips {
+        let isCopied = run.mode >= .protect
+        let lasting: [(DivergenceKind, Double)] = [(.permission, 100)] + (isCopied ? [] : [(.keyValue, 120)])
+        for (kind, time) in lasting where run.gossips {
             let seen = stage.alarms(kind, after: time).first.map { Double($0.time) / 1e9 - time } ?? 999
             run.note("\(kind.name) reported after \(oneDecimal(seen)) s")
             run.expect(seen <= 7.5, "\(kind.name) reported after \(seen) s")
         }
-        // Nobody but the operator changes anything, in any mode, unless it is asked for.
+        run.expect(!isCopied || stage.alarms(.keyValue, after: 120).isEmpty, "a copied key-value is reported")
         var values: [Int: String?] = [:]
         for node in 0..<3 {
             stage.at(200) {
@@ -86,8 +88,8 @@ extension FaultScenario {
             }
         }
         stage.run(until: 210)
-        run.expect(
-            values[0] == "broker-1:4" && values[1] == .some(nil) && values[2] == .some(nil), "values are \(values)")
+        let elsewhere = isCopied ? "broker-1:4" : nil
+        run.expect(values == [0: "broker-1:4", 1: elsewhere, 2: elsewhere], "values are \(values)")
         // The operator repeats both where they were missed.
         stage.at(210, .command(.wipeWritePermission(broker: "broker-1"), nodes: 0b100))
         stage.at(210, .command(.putKeyValue("orders", "broker-1:4"), nodes: 0b110))

@@ -4,7 +4,7 @@ import NameServerCore
 import NameServerNode
 import Remoting
 
-/// 24, of drain marks and what `replicate:` names: a write that a node has acknowledged, and that is surely the latest, is in force at all of them once they
+/// 24, in modes protect and replicate: a write that a node has acknowledged, and that is surely the latest, is in force at all of them once they
 /// have compared for 10 s.
 final class WritesArrive: GossipCheck, Invariant {
     let number = 24
@@ -88,19 +88,19 @@ final class WritesArrive: GossipCheck, Invariant {
     }
 
     private func lacks(_ node: SimulatedNode, _ deed: Operator.Deed) -> Bool {
-        guard let settings = node.node?.inspectGossip({ $0.settings }) else { return false }
-        func isCopied(_ key: String) -> Bool {
-            settings.replicatesKeyValues || OperatorCommand.place(of: key).namespace == DrainMark.namespace
-        }
+        guard node.replicatesKeyValues else { return false }
         switch deed.command {
-        case .putKeyValue(let key, let value): return isCopied(key) && node.value(of: key) != value
-        case .deleteKeyValue(let key): return isCopied(key) && node.value(of: key) != nil
+        case .putKeyValue(let key, let value): return node.value(of: key) != value
+        case .deleteKeyValue(let key): return node.value(of: key) != nil
         default: return false
         }
     }
 }
 
 extension SimulatedNode {
+    /// Whether it runs in a mode that must copy key-values.
+    var replicatesKeyValues: Bool { node?.inspectGossip { $0.settings.mode >= .protect } == true }
+
     fileprivate func value(of key: String) -> String? {
         let place = OperatorCommand.place(of: key)
         return keyValues[place.namespace]?[place.key]
@@ -117,7 +117,7 @@ extension OperatorCommand {
     }
 }
 
-/// 24: gossip writes no key-value, unless the node starts without any or `replicate:` says so; then the latest write wins everywhere.
+/// 24: below mode protect, gossip writes no key-value. In the other modes, the latest write wins everywhere.
 final class WritesUntouched: GossipCheck, Invariant {
     let number = 24
     let name = "writes untouched"
@@ -134,15 +134,10 @@ final class WritesUntouched: GossipCheck, Invariant {
         // Node and shadow have a disk each, and a write is in force when it is there.
         if let last = cluster.administrator.deeds.last, watch.time - last.time < 100_000_000 { return nil }
         for node in cluster.nodes where node.host.pause == nil {
-            guard let server = node.node, let shadow = node.shadow, !replicates(node) else { continue }
+            guard let server = node.node, let shadow = node.shadow, !node.replicatesKeyValues else { continue }
             let digests = [server, shadow].map { $0.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) } }
             if digests[0] == digests[1] { continue }
             var (own, stock) = (node.keyValues, shadow.inspectTables { $0.keyValueTable.filter { !$0.value.isEmpty } })
-            if copiesMarks { (own[DrainMark.namespace], stock[DrainMark.namespace]) = (nil, nil) }
-            for (name, copied) in node.copiedKeyValues {
-                let rest = own[name]?.filter { stock[name]?[$0.key] != nil || copied[$0.key] != $0.value }
-                own[name] = rest?.isEmpty == true ? nil : rest
-            }
             // If a connection ends before the answer, one of the two may have applied a write that the other has not read yet.
             for deed in cluster.administrator.deeds where deed.node == node.index && !deed.isAnswered {
                 guard let name = deed.command.request["namespace"], let key = deed.command.request["key"] else {
@@ -157,21 +152,12 @@ final class WritesUntouched: GossipCheck, Invariant {
         return nil
     }
 
-    /// Whether nodes have drain marks to copy. They do that without being asked.
-    private var copiesMarks: Bool {
-        watch.cluster.options.mode >= .protect && watch.cluster.options.traits.contains(.drains)
-    }
-
-    private func replicates(_ node: SimulatedNode) -> Bool {
-        node.node?.inspectGossip { $0.settings.mode == .replicate && $0.settings.replicatesKeyValues } == true
-    }
-
     /// Joining is taking the later write, whatever comes in which order: within a life a key's stamp only rises.
     private func takenOver(_ node: SimulatedNode) -> String? {
         guard let look = watch.looks[node.index] else { return nil }
         let (life, operations, byKey) = stamps[node.index]
         if life == look.life, operations == look.counters.operations { return nil }
-        if !replicates(node), !copiesMarks, look.counters.operations > 0 {
+        if !node.replicatesKeyValues, look.counters.operations > 0 {
             return "\(node.host.name) has taken over a write that it was not to"
         }
         let now = node.node?.inspectGossip { $0.inspectedStamps } ?? [:]
@@ -182,7 +168,7 @@ final class WritesUntouched: GossipCheck, Invariant {
     }
 
     func checkAfterHealing(_ cluster: Cluster) -> String? {
-        let all = cluster.nodes.filter { replicates($0) }.compactMap { node in
+        let all = cluster.nodes.filter(\.replicatesKeyValues).compactMap { node in
             node.node.map { (node.host.name, $0.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }) }
         }
         guard let first = all.first, let other = all.first(where: { $0.1 != first.1 }) else { return nil }

@@ -21,8 +21,6 @@ final class AnswerChecks: Invariant {
     let sharedKeyValues = SharedKeyValues()
     /// By node: its present life.
     private var lives: [Life?]
-    /// By node: the start whose copy of the peers' key-values the model has. The process may have ended before any request.
-    private var knownCopies: [Int: Int] = [:]
     /// Until then nothing has happened that could make the end of a connection say anything but that its broker is gone.
     private let calmUntil: Int64
     private var questions: SeededGenerator
@@ -167,10 +165,11 @@ final class AnswerChecks: Invariant {
         if let told = questioner.ask(RemotingCommand(request: RequestCode.getNameServerConfig)) {
             settings.take(told.body)
         }
-        let gossip = server.inspectGossip { $0.settings }
         var keyValues = lives[node.index]?.oracle.model.keyValues ?? KeyValueModel()
         // Of files that were tampered with, too, only that can be said.
-        if gossip?.replicatesKeyValues == true || cluster.tamperer != nil { keyValues.shared = sharedKeyValues }
+        if server.inspectGossip({ $0.settings.mode >= .protect }) == true || cluster.tamperer != nil {
+            keyValues.shared = sharedKeyValues
+        }
         var model = NameServerModel(
             settings: settings, keyValues: keyValues, tables: tables, startedAt: node.startedByItsClock)
         let notices = Notices()
@@ -195,10 +194,6 @@ final class AnswerChecks: Invariant {
                 ?? (cluster.nodes[node].waited <= .nanoseconds(cluster.provisionalLimit(of: timeout)))
         }
         notePause(of: cluster.nodes[node], life)
-        if knownCopies[node, default: 0] != cluster.nodes[node].copiedIn {
-            knownCopies[node] = cluster.nodes[node].copiedIn
-            life.oracle.model.keyValues.copied(cluster.nodes[node].copiedKeyValues)
-        }
         life.oracle.model.awaitsBrokers = awaitsBrokers(cluster.nodes[node])
         guard var rules = life.oracle.model.rules else { return life.oracle }
         let uptime = cluster.nodes[node].waited
