@@ -204,8 +204,12 @@ final class BenchCluster {
         case .send(let link, let frame): send(frame, on: link, node)
         case .close(let link): close(link, node)
         case .event(let event): node.onEvent?(event)
-        case .learn(let batch, _): for replica in batch { node.learned[replica.summary.identity.name] = now }
-        case .evidence, .learnedEvidence, .extend, .forget, .state, .applyKeyValues, .forgotDeletions: break
+        case .offer(let batch, _):
+            for replica in batch {
+                node.learned[replica.summary.identity.name] = now
+                node.core.offerJudged(replica.summary.identity, isAdmitted: replica.usableUntil > now, now: now)
+            }
+        case .evidence, .learnedEvidence, .lease, .state, .applyKeyValues, .forgotDeletions: break
         }
     }
 

@@ -13,10 +13,7 @@ struct ClusterHeartbeats {
     /// Visits all brokers, so it is only for a broker's timeout.
     init(of cluster: String, in brokers: borrowing BrokerTable) {
         for id in brokers.ids where brokers[id].cluster == cluster {
-            // A learned broker has no heartbeats or timeout here, but it can show that a part of the cluster is alive.
-            newest = max(
-                newest, id.isLearned ? brokers[id].observed.evidence.lastSign : brokers[id].observed.lastHeartbeat)
-            if id.isLearned { continue }
+            newest = max(newest, brokers[id].observed.lastHeartbeat)
             allOverdueAt = max(allOverdueAt, brokers[id].observed.heartbeatOverdueAt)
             // It may wait for a broker that has left meanwhile.
             lastExpiry = max(lastExpiry, brokers[id].liveness.postponedExpiry(brokers[id].observed))

@@ -49,6 +49,8 @@ package enum DetectorEvent: Sendable {
     case broker(BrokerID, BrokerEvent)
     /// How many connected peers report their doubts.
     case connectedPeers(Int)
+    /// A starting node has all brokers that its peers have handed over.
+    case handoverEnded
     /// This node has not run since that instant.
     case resumed(pausedSince: Instant)
     /// `FailureDetector.nextTimer` has come.
@@ -71,6 +73,8 @@ package enum BrokerEvent: Sendable {
     case handedOver(overdueAt: Instant)
     /// It is learned from a handover, whose source has asked it in vain since that instant.
     case silentAtPeer(since: Instant)
+    /// It is learned, and the peers' evidence keeps it until then, which is `timeout` after a heartbeat. `.never` ends it at once.
+    case lease(until: Instant, timeout: Duration)
     /// Another broker has taken its id 0.
     case displaced
     /// Its port answered before this node or the broker restarted, so its silence counts from now on.

@@ -28,8 +28,8 @@ struct Liveness {
     private(set) var silence = Silence.none
     private(set) var doubt: OpenDoubt?
     private var reuse: Reuse?
-    /// Whether an event has ended the broker without a doubt.
-    private var isDeadAtOnce = false
+    /// The final state that an event has decided, without a doubt or a timeout.
+    private var endsAtOnce: BrokerState?
     /// The last timeout that has come, and until when the broker then waits for the others of its cluster.
     var postponement = (from: Instant.never, to: Instant.never)
     /// When its timeout passed at this node, while it stays nevertheless.
@@ -58,9 +58,12 @@ struct Liveness {
         observed.connection.closed(asIdle: waitsForCluster)
         // The broker has stayed although this connection was idle for the whole timeout, so its close shows nothing.
         if waitsForCluster || observed.isKeptByPeers(at: step.now) { return false }
-        isDeadAtOnce = step.policy == .apache || step.timeouts.closeGrace == .zero
-        return !isDeadAtOnce
+        if step.policy == .apache || step.timeouts.closeGrace == .zero { endsAtOnce = .dead }
+        return endsAtOnce == nil
     }
+
+    /// The peers have taken back their evidence for a learned broker.
+    mutating func leaseWithdrawn() { endsAtOnce = .expired }
 
     /// Whether its timeout has passed, and it stays until the last timeout of its cluster.
     private func waitsForCluster(_ observed: Observations, at now: Instant) -> Bool {
@@ -89,7 +92,7 @@ struct Liveness {
     /// Another broker has registered with its address. The answer to a probe names no broker, so from now on only heartbeats count.
     mutating func addressReused(_ observed: inout Observations, _ step: Step) {
         let isKeptByProbes = !observed.isConnected && observed.port.answeredAt != .never
-        if isKeptByProbes, step.policy != .protect { isDeadAtOnce = true }
+        if isKeptByProbes, step.policy != .protect { endsAtOnce = .dead }
         // If its port has never answered, no probe can be mistaken for its answer.
         guard step.policy.isWatching, observed.hasPortAnswered else { return }
         if isAddressReused { return }
@@ -132,8 +135,8 @@ struct Liveness {
 
     /// Makes the broker `dead` or `expired` if it is. Returns whether it did.
     mutating func judgeEnd(_ observed: Observations, _ step: inout Step) -> Bool {
-        if isDeadAtOnce || judgeDoubt(observed, &step) {
-            state = .dead
+        if let final = endsAtOnce ?? (judgeDoubt(observed, &step) ? .dead : nil) {
+            state = final
             return true
         }
         // Only the timer acts on a timeout, because the shell reads its sockets before it lets the timer run.

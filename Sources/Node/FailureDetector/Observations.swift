@@ -9,6 +9,8 @@ struct Observations {
     var evidence: Evidence
     /// From when on its port's silence counts, because the port answered before this node or the broker restarted.
     var portExpectedAt = Instant.never
+    /// The last `BrokerEvent.lease` of a learned broker.
+    var lease = (end: Instant.distantFuture, timeout: Duration.zero)
 
     init(of id: BrokerID, timeouts: DetectorTimeouts) {
         self.id = id
@@ -22,10 +24,18 @@ struct Observations {
     /// Whether its registration connection is open.
     var isConnected: Bool { connection.state == .open }
     /// From when its timeout counts: the last heartbeat at any node, plus the pauses of this node that are excused.
-    var lastHeartbeat: Instant { max(connection.timeoutStart, evidence.peerHeartbeat) }
-    var heartbeatOverdueAt: Instant { evidence.overdue(after: lastHeartbeat) }
+    var lastHeartbeat: Instant {
+        id.isLearned ? lease.end + (.zero - lease.timeout) : max(connection.timeoutStart, evidence.peerHeartbeat)
+    }
+
+    var heartbeatOverdueAt: Instant {
+        guard id.isLearned else { return evidence.overdue(after: lastHeartbeat) }
+        let timeout = lease.timeout.wholeNanoseconds
+        return lastHeartbeat.advanced(byNanoseconds: Silence.unusual(interval: timeout / 4, timeout: timeout))
+    }
+
     /// The last instant at which its own timeout has not passed.
-    var expiry: Instant { id.isLearned ? .distantFuture : lastHeartbeat + connection.timeout }
+    var expiry: Instant { id.isLearned ? lease.end : lastHeartbeat + connection.timeout }
     /// From when on only a peer or a pause of this node keeps it.
     var leaseStart: Instant { evidence.heartbeat + connection.timeout }
 

@@ -12,7 +12,7 @@ struct RegistrationConnection {
     }
 
     private(set) var state = State.closed
-    /// A learned broker does not expire by it: it leaves when its lease from the peers ends.
+    /// A learned broker does not expire by it, but by `Observations.lease`.
     private(set) var timeout = Duration.zero
     /// When this node read the last heartbeat, plus the pauses of this node that the broker answered after.
     private(set) var timeoutStart = Instant.never

@@ -38,7 +38,7 @@ extension Gossip {
         }
         if hearing.isDisplaced { return }
         own.set(replica, summary, replicaHash: hash)
-        witnesses.registered(hash, as: summary.identity, at: hearing.registeredAt, now: now)
+        witnesses.registered(hash, at: hearing.registeredAt)
     }
 
     private func removed(_ old: FirstHandSet.Replica, _ cause: FirstHandRemoval, now: Instant) {
@@ -67,9 +67,22 @@ extension Gossip {
 
     // MARK: Learned brokers
 
-    /// The tables rejected or removed a learned registration. It is fetched again after a delay, because its id may become free.
-    package mutating func refusedToLearn(_ identity: ReplicaIdentity, now: Instant) {
-        guard let item = learned.remove(settings.hash.replica(identity))?.item else { return }
+    /// The registry's verdict on an offer. A refused one changes nothing, and is not fetched again at once.
+    package mutating func offerJudged(_ identity: ReplicaIdentity, isAdmitted: Bool, now: Instant) {
+        let replica = settings.hash.replica(identity)
+        guard let (entry, rivals) = learned.offerJudged(replica, isAdmitted: isAdmitted) else { return }
+        guard isAdmitted else { return postpone(entry.item, now: now) }
+        let registeredAt = witnesses.reports(at: now).registeredAt(replica)
+        for rival in rivals { witnesses.superseded(rival, by: identity, at: registeredAt, now: now) }
+    }
+
+    /// The registry has removed a learned replica. Unless its evidence was withdrawn, it is not fetched again at once.
+    package mutating func learnedRemoved(_ identity: ReplicaIdentity, now: Instant) {
+        guard let entry = learned.remove(settings.hash.replica(identity)), entry.usableUntil != .never else { return }
+        postpone(entry.item, now: now)
+    }
+
+    private func postpone(_ item: UInt64, now: Instant) {
         for peer in peers { reconciler.postpone(item, at: peer, until: now + settings.refusalMemory) }
     }
 
@@ -77,7 +90,7 @@ extension Gossip {
     package mutating func learnedDied(_ identity: ReplicaIdentity, now: Instant) {
         let replica = settings.hash.replica(identity)
         witnesses.setFloor(of: replica, at: now, timeout: learned[replica]?.timeout ?? settings.expiry, now: now)
-        refusedToLearn(identity, now: now)
+        learnedRemoved(identity, now: now)
     }
 
     /// This node received a light heartbeat (322, 904) from a learned broker. The lease then lasts at least the broker's timeout,

@@ -48,6 +48,7 @@ package struct Gossip: ~Copyable {
     let witnesses: Witnesses
     let consultations: Consultations
     let learned: LearnedBrokers
+    let marks: MarksExchange
     let learner: Learner
     let transfer: StateTransfer
     let writes: WriteReplication
@@ -77,13 +78,14 @@ package struct Gossip: ~Copyable {
         learned = LearnedBrokers(context, reconciler)
         witnesses = Witnesses(context, clocks, learned)
         consultations = Consultations(context, clocks, learned)
-        learner = Learner(context, reconciler, learned, witnesses)
+        marks = MarksExchange(context, reconciler)
+        learner = Learner(context, reconciler, learned, witnesses, marks)
         writes = WriteReplication(context, clocks, divergences)
-        transfer = StateTransfer(context, clocks, reconciler, learned, witnesses, writes)
+        transfer = StateTransfer(context, clocks, reconciler, learned, witnesses, marks, writes)
         identities = PeerIdentities(context, divergences)
         links = PeerLinks(
             context, incarnation: incarnation, identities, divergences, witnesses,
-            parts: [divergences, reconciler, witnesses, consultations, learner, writes, transfer])
+            parts: [divergences, reconciler, witnesses, consultations, marks, learner, writes, transfer])
     }
 
     /// Removes and returns what the shell must do, in order.
@@ -273,6 +275,7 @@ package struct Gossip: ~Copyable {
         writes.compare(digest, with: peer, now: now)
         divergences.compareAsks(of: peer, reconciler[peer], tables, now: now)
         divergences.compareRegistrations(with: peer, reconciler[peer], tables, now: now)
+        marks.report(to: peer, tables)
         learner.examine(peer, tables, now: now)
     }
 
@@ -390,6 +393,7 @@ package struct Gossip: ~Copyable {
         case .signsRequest(let request): consultations.answer(request, from: peer, tables, now: now)
         case .signs(let answer): consultations.received(answer, from: peer, now: now)
         case .doubts(let doubts): consultations.received(doubts)
+        case .marks(let digests): marks.received(digests, from: peer)
 
         case .handoverRequest(let request): transfer.answer(request, from: peer, tables, now: now)
         case .keyValuesRequest(let request): transfer.answer(request, from: peer, tables, now: now)

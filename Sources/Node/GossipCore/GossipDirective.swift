@@ -24,12 +24,11 @@ package enum GossipDirective: Sendable {
     case evidence(ReplicaToken, PeerEvidence)
     /// The same about a learned one.
     case learnedEvidence(ReplicaIdentity, PeerEvidence)
-    /// Serve these, but for those whose time is over; `images` is one run of `FirstHandTables.encodeImages` for all of them, in order.
-    case learn([LearnedReplica], images: [UInt8])
-    /// A learned registration may be served until then.
-    case extend(ReplicaIdentity, usableUntil: Instant, isProvisional: Bool)
-    /// Serve it no longer.
-    case forget(ReplicaIdentity, cause: String)
+    /// Offer these to the registry, and call `Gossip.offerJudged` for each. `images` is one run of `FirstHandTables.encodeImages`
+    /// for all of them, in order.
+    case offer([LearnedReplica], images: [UInt8])
+    /// The evidence for a learned replica has changed, and gives it this state.
+    case lease(ReplicaIdentity, LearnedState)
     /// Write these key-values, or delete those without a value, and keep their stamps with them; where they are so already
     /// only the stamps are new.
     case applyKeyValues([KVOperation])

@@ -34,7 +34,7 @@ package enum Directive: Sendable {
     indirect case persistProperties(SettingsWrite)
     /// A change of what this node knows first-hand; comes only after `NameServer.trackFirstHand`.
     case firstHand(FirstHandChange)
-    /// A learned replica is no longer served, though the gossip layer did not ask for it.
+    /// A learned replica is no longer served, or is first-hand now.
     case learnedDropped(ReplicaIdentity, LearnedDrop)
     /// A learned replica is served with this registration hash now, and should be fetched again from a peer that has another.
     case learnedChanged(ReplicaIdentity, UInt64)

@@ -148,6 +148,7 @@ final class ClientConnection: StreamHandler {
     /// Reports the refused request in the node's `header`, if it is a registration or a client's lookup.
     private func reportRefusal(_ reason: String) {
         if node.header.code == RequestCode.registerBroker {
+            node.core.registrationRefused(on: id)
             let isOutside = !node.access.policy.admits(.register, from: origin)
             node.refusedBrokers.note(from: clientHost, isOutside ? .address(origin) : .other(reason))
         } else if node.header.code == RequestCode.getRouteInfoByTopic, node.header.field("hearsayInspects") == nil {

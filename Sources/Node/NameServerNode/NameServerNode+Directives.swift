@@ -2,7 +2,7 @@
 //
 //     requests, time ──▶ NameServer ──directives──▶ close · probe · notify · keep · persist · log
 //                          ▲    └─────first-hand changes─────▶ Gossip ◀── frames, time
-//                          └──────evidence · learn · forget──────┘ └──outbox──▶ dial · send · close · log
+//                          └──────evidence · offer · lease───────┘ └──outbox──▶ dial · send · close · log
 //
 // One loop takes from both until neither has anything left.
 

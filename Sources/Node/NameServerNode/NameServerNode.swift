@@ -127,7 +127,7 @@ package final class NameServerNode {
     private func prepare(_ options: GossipOptions, _ files: inout KeyValueFiles?) {
         let settings = options.settings
         guard settings.mode != .off else { return }
-        core.trackFirstHand(hash: settings.hash)
+        core.trackFirstHand(hash: settings.hash, heartbeat: settings.heartbeat)
         gossip = GossipShell(node: self, platform: platform, options: options, log: log)
         if settings.mode >= .protect, let gossip { files?.restoreStamps(to: gossip, on: platform, log) }
         if files?.isAbsent ?? true { gossip?.core.copyKeyValuesAtStart() }

@@ -12,8 +12,6 @@ package struct ServedRegistration: Hashable, Sendable {
     package var isUnderWay: Bool
     /// Since when it has been asked in vain; nil if it answers, or is not probed.
     package var silentSince: Instant?
-    /// Nil if they are not known, or too many.
-    package var orderedTopics: OrderedTopics?
     /// Whether an operator's wipe of the write permission is in force.
     package var isWiped = false
 

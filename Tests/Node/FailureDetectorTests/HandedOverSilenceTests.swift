@@ -63,13 +63,25 @@ import Testing
         #expect(bench.detector.isExcluded(Self.learned) && bench.detector.isGone(Self.learned))
     }
 
-    @Test(arguments: [(9, true), (10, false), (40, false)])
-    func aMassOutageRestoresItOnlyIfItWasNotSuspect(silence: Int, isRestored: Bool) {
+    /// Of seven hosts, it is the fourth that is silent.
+    @Test(arguments: [9, 40]) func itCountsTowardsAMassOutageAndIsRestoredByIt(silence: Int) {
         let bench = bench(silentFor: silence)
-        for number: UInt32 in 1...5 { bench.add(number, host: "silent-\(number)") }
+        bench.handle(.handoverEnded)
+        for number: UInt32 in 1...3 { bench.add(number, host: "silent-\(number)") }
         bench.answer { !$0.isLearned }
         bench.wait(.seconds(40))
-        #expect(bench.detector.isOutage && bench.detector.excluded == (isRestored ? [] : [Self.learned]))
+        #expect(bench.detector.isOutage && bench.detector.excluded.isEmpty)
+    }
+
+    @Test func itMakesNoOutageWhileTheOtherHostsAreStillToCome() {
+        var detector = FailureDetector(policy: .protect)
+        var effects: [DetectorEffect] = []
+        let now = Instant.zero + .seconds(100)
+        detector.handle(.added(Self.learned, host: "10.0.0.9"), now: now, effects: &effects)
+        detector.handle(.broker(Self.learned, .silentAtPeer(since: now + .seconds(-40))), now: now, effects: &effects)
+        #expect(effects.contains(.exclude(Self.learned)))
+        detector.handle(.handoverEnded, now: now, effects: &effects)
+        #expect(effects.contains(.include(Self.learned)))
     }
 
     @Test func itsSilenceIsHandedOnUnchanged() {

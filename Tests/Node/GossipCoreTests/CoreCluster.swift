@@ -89,6 +89,7 @@ final class CoreCluster {
             hearing: Hearing(
                 lastHeard: at, registeredAt: at, isConnected: true, interval: timeout / 4, timeout: timeout))
         if isRepeated { return }
+        removeLearned(inPlaceOf: summary.identity, at: node)
         tell(.registered(ReplicaToken(number: UInt32(broker))), node)
     }
 
@@ -190,6 +191,8 @@ final class CoreCluster {
 
     func input(_ node: CoreNode, _ body: (inout Gossip) -> Void) {
         body(&node.core)
+        let expired = node.learned.filter { $0.value.usableUntil < clock(node) }.keys
+        for identity in expired.sorted(by: { $0.label < $1.label }) { removeLearned(identity, at: node) }
         node.core.switchKey(tables: &node.tables, now: clock(node))
         node.decideState(now: clock(node))
         for directive in node.core.takeOutbox() { carryOut(directive, node) }
@@ -205,23 +208,11 @@ final class CoreCluster {
             node.tables.rows[replica.number]?.hearing.heldUntil = instant.map { $0 + timeout }
         case .evidence(let replica, let evidence): node.evidence.append((Self.identity(replica.index), evidence))
         case .learnedEvidence(let replica, let evidence): node.evidence.append((replica, evidence))
-        case .learn(let batch, let images):
+        case .offer(let batch, let images):
             node.images = images
-            for replica in batch where replica.usableUntil > clock(node) {
-                for old in replica.replaces {
-                    if let row = node.tables.rows.first(where: { $0.value.summary.identity == old }) {
-                        leave(Int(row.key), at: node, .replaced)
-                    }
-                    if node.learned.removeValue(forKey: old) != nil, old != replica.summary.identity {
-                        node.core.refusedToLearn(old, now: clock(node))
-                    }
-                }
-                node.learned[replica.summary.identity] = replica
-            }
-        case .extend(let identity, let until, let isProvisional):
-            node.learned[identity]?.usableUntil = until
-            node.learned[identity]?.isProvisional = isProvisional
-        case .forget(let identity, _): node.learned[identity] = nil
+            for replica in batch { offer(replica, at: node) }
+        case .lease(let identity, .withdrawn): removeLearned(identity, at: node)
+        case .lease(let identity, let state): node.learned[identity]?.state = state
         case .applyKeyValues(let operations):
             node.applied += operations
             for operation in operations {
@@ -232,6 +223,29 @@ final class CoreCluster {
         case .state(let state): node.states.append(state)
         case .event(let event): node.events.append(event)
         }
+    }
+
+    /// Admits or refuses a replica, as the registry does.
+    private func offer(_ replica: LearnedReplica, at node: CoreNode) {
+        let identity = replica.summary.identity
+        let isAdmitted = replica.usableUntil > clock(node) && node.tables.hasPlace(for: replica) && !node.refusesOffers
+        node.core.offerJudged(identity, isAdmitted: isAdmitted, now: clock(node))
+        guard isAdmitted else { return }
+        node.learned[identity] = nil
+        removeLearned(inPlaceOf: identity, at: node)
+        let holders = node.tables.holders(of: identity)
+        node.learned[identity] = replica
+        for (number, row) in node.tables.rows where holders.contains(row.summary) {
+            leave(Int(number), at: node, .replaced)
+        }
+    }
+
+    private func removeLearned(inPlaceOf identity: ReplicaIdentity, at node: CoreNode) {
+        for holder in node.tables.holders(of: identity) { removeLearned(holder.identity, at: node) }
+    }
+
+    func removeLearned(_ identity: ReplicaIdentity, at node: CoreNode) {
+        if node.learned.removeValue(forKey: identity) != nil { node.core.learnedRemoved(identity, now: clock(node)) }
     }
 
     private func passes(_ from: CoreNode, _ to: CoreNode) -> Bool {

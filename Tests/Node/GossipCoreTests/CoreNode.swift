@@ -29,6 +29,8 @@ final class CoreNode {
     /// The nodes behind the contacts that follow the listed ones.
     var discovered: [CoreNode] = []
     var isDown = false
+    /// Whether its tables refuse every offer, as at a limit.
+    var refusesOffers = false
     /// What is left of its stamps at a restart; by default all.
     var stamps = KeptStamps()
     var loseStamps: ((inout KeptStamps) -> Void)?

@@ -32,7 +32,8 @@ struct GossipReplacementTests {
         cluster.run(.seconds(36))
         #expect(a.learned.isEmpty)
         cluster.run(.seconds(10))
-        #expect(a.tables.rows.isEmpty && a.learned[new]?.replaces == [master] && a.learned[new]?.isAsRegistered == true)
+        #expect(
+            a.tables.rows.isEmpty && a.learned[new]?.laterThan == [master] && a.learned[new]?.isAsRegistered == true)
         cluster.register(1, at: b, content: 3, as: new)
         cluster.register(2, at: b)
         cluster.run(.seconds(6))
@@ -122,10 +123,34 @@ struct GossipReplacementTests {
             cluster.input(a) { $0.learnedDied(new, now: cluster.clock(a)) }
         }
         a.learned = [:]
-        cluster.input(a) { $0.refusedToLearn(master, now: cluster.clock(a)) }
+        cluster.input(a) { $0.learnedRemoved(master, now: cluster.clock(a)) }
         #expect(!cluster.run(until: { !a.learned.isEmpty }, limit: .seconds(60)))
         cluster.register(1, at: b, as: new)
         #expect(cluster.run(until: { a.learned[new] != nil }, limit: .seconds(6)))
+    }
+
+    @Test("a refused copy leaves the former one with its evidence", arguments: modes)
+    func refusedUpdate(mode: GossipMode) {
+        let (cluster, a, b, c) = start(mode, at: "bc")
+        #expect(cluster.run(until: { a.learned[master] != nil }, limit: .seconds(10)))
+        a.refusesOffers = true
+        for node in [b, c] { cluster.register(1, at: node, content: 2) }
+        cluster.run(.seconds(10))
+        #expect(a.learned[master]?.summary.registrationHash == 1 && a.core.learned.count == 1)
+        for node in [b, c] { cluster.leave(1, at: node, .unregistered) }
+        #expect(cluster.run(until: { a.learned.isEmpty }, limit: .seconds(2)))
+    }
+
+    @Test("a copy is fetched again, once, when no witness has its marks any more", arguments: modes)
+    func changedMarks(mode: GossipMode) {
+        let (cluster, a, b, c) = start(mode, at: "bc")
+        var copies: [Int] = []
+        for (atB, atC) in [(0, 0), (7, 0), (7, 7), (7, 8), (0, 0)] as [(UInt64, UInt64)] {
+            (b.tables.marks[1], c.tables.marks[1]) = (atB, atC)
+            cluster.run(.seconds(10))
+            copies.append(a.core.counters.learned)
+        }
+        #expect(copies == [1, 1, 2, 2, 3])
     }
 
     @Test("an edited image stays marked when it is handed on, until it is fetched again")

@@ -258,7 +258,7 @@ struct GossipReviewTests {
         cluster.register(1, at: b)
         #expect(cluster.run(until: { a.learned[identity] != nil }, limit: .seconds(6)))
         a.learned = [:]
-        cluster.input(a) { $0.refusedToLearn(identity, now: cluster.clock(a)) }
+        cluster.input(a) { $0.learnedRemoved(identity, now: cluster.clock(a)) }
         cluster.run(.seconds(10))
         #expect(a.learned.isEmpty)
         cluster.run(.seconds(20))

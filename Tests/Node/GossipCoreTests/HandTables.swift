@@ -28,9 +28,30 @@ struct HandTables: RehashableTables {
     var imageBytes = 8
     var learned: [ReplicaIdentity: LearnedReplica] = [:]
 
-    func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
+    func encodeImages(of replicas: [ReplicaToken], withMarks: Bool, into output: inout ByteWriter) {
         for replica in replicas { encodeImage(of: rows[replica.number]?.summary, into: &output) }
     }
+    /// By token.
+    var marks: [UInt32: UInt64] = [:]
+    func marksDigest(of replica: ReplicaToken) -> UInt64 { marks[replica.number] ?? 0 }
+
+    /// The registrations with the replica's id or address.
+    func holders(of replica: ReplicaIdentity) -> [RegistrationSummary] {
+        (rows.values.map(\.summary) + learned.values.map(\.summary)).filter {
+            $0.identity.name == replica.name && ($0.identity.id == replica.id || $0.identity.address == replica.address)
+        }
+    }
+
+    func hasPlace(for candidate: LearnedReplica) -> Bool {
+        let new = candidate.summary
+        return holders(of: new.identity).allSatisfy { old in
+            let isElection =
+                old.identity.address != new.identity.address && old.version.stateVersion != new.version.stateVersion
+            return isElection
+                ? old.version.stateVersion < new.version.stateVersion : candidate.laterThan.contains(old.identity)
+        }
+    }
+
     private static let zeros = [UInt8](repeating: 0, count: 4_096)
 
     private func encodeImage(of summary: RegistrationSummary?, into output: inout ByteWriter) {
@@ -56,8 +77,8 @@ struct HandTables: RehashableTables {
                     number: 1 << 32 + UInt64(index), summary: learned.summary, imageBytes: imageBytes)
             }
     }
-    func served(from number: UInt64) -> ServedRegistration? { served.first { $0.number >= number } }
-    func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
+    func served(from number: UInt64, withMarks: Bool) -> ServedRegistration? { served.first { $0.number >= number } }
+    func encodeServedImages(of numbers: [UInt64], withMarks: Bool, into output: inout ByteWriter) {
         let served = served
         for number in numbers { encodeImage(of: served.first { $0.number == number }?.summary, into: &output) }
     }

@@ -83,26 +83,33 @@ final class HostilePeers {
         case .evidence(_, .sign(let instant, let port)), .learnedEvidence(_, .sign(let instant, let port)):
             #expect(max(instant, port ?? .never) <= now)
             tally.signs += 1
-        case .learn(let batch, _): for learned in batch where learned.usableUntil > now { learn(learned) }
-        case .extend(_, let until, _): #expect(until <= now + GossipLimits.longestTimeout)
+        case .offer(let batch, _): for learned in batch { learn(learned) }
+        case .lease(let identity, let state):
+            #expect(state.leaseEnd <= now + GossipLimits.longestTimeout)
+            if state.leaseEnd < now { core.learnedRemoved(identity, now: now) }
         case .applyKeyValues(let writes): #expect(core.settings.mode >= .protect && writes.allSatisfy { $0.hlc > 0 })
         case .forgotDeletions: #expect(core.settings.mode >= .protect)
-        case .evidence, .learnedEvidence, .forget, .state, .event: break
+        case .evidence, .learnedEvidence, .state, .event: break
         }
     }
 
     private func learn(_ learned: LearnedReplica) {
         #expect(learned.usableUntil <= now + GossipLimits.longestTimeout)
         #expect(core.settings.mode >= .protect)
-        tally.learned += 1
+        if learned.usableUntil > now { tally.learned += 1 }
         // As the tables, which hold so many replicas and no more.
-        if core.learned.count > 500 || below(4) == 0 { core.refusedToLearn(learned.summary.identity, now: now) }
+        let isAdmitted = learned.usableUntil > now && core.learned.count < 500 && below(4) > 0
+        core.offerJudged(learned.summary.identity, isAdmitted: isAdmitted, now: now)
     }
 
     private func passTime(_ span: Duration) {
         now = now + span
         let wall = WallTime(
             milliseconds: now.nanoseconds / 1_000_000 + Int64(isErratic && below(50) == 0 ? below(100_000) : 0))
+        // As the failure detector.
+        for entry in core.inspectedLearned where entry.usableUntil < now {
+            core.learnedRemoved(entry.identity, now: now)
+        }
         input { $0.advance(tables: tables, now: now, wallTime: wall) }
     }
 

@@ -41,6 +41,7 @@ struct RandomMessages {
         case .signs: .signs(.init(echo: word(), clock: clock(), reports: (0..<number(5)).map { _ in signs() }))
         case .keyValuesRequest: .keyValuesRequest(.init(nonce: word(), offset: number(WireLimits.imageBytes)))
         case .keyValues: .keyValues(.init(echo: word(), part: imageChunk()))
+        case .marks: .marks(.init(reports: (0..<number(5)).map { _ in MarksReport(replica: word(), digest: word()) }))
         case .doubts:
             .doubts(
                 .init(
@@ -206,7 +207,7 @@ struct RandomMessages {
     mutating func handoverEntry() -> HandoverEntry {
         var record = probedRecord()
         if chance() { record.silence = .milliseconds(number(1_000_000)) }
-        if chance() { record.orderedTopics = OrderedTopics(hashes: (0..<number(3)).map { _ in word() }) }
+        if chance() { record.orderedTopics = (0..<number(3)).map { _ in word() } }
         return HandoverEntry(item: word(), record: record, origin: chance() ? text(1...WireLimits.nodeBytes) : nil)
     }
 

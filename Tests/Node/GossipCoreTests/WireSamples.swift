@@ -147,6 +147,7 @@ enum WireSamples {
         .keyValues(
             GossipMessage.KeyValues(
                 echo: 0xF4, part: ImageChunk(offset: 0, total: 6, bytes: KeyValueCopy.image(of: ["n": ["k": "v"]])))),
+        .marks(GossipMessage.Marks(reports: [MarksReport(replica: 0x77, digest: 0x0102)])),
     ]
 
     /// In the order of `WireVectors.frames`.

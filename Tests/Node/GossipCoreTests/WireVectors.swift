@@ -220,6 +220,7 @@ enum WireVectors {
         ),
         ("keyValuesRequest", "0000001205190000 00000000000000f4ac02"),
         ("keyValues", "00000019051a0000 00000000000000f4000606016e016b0176"),
+        ("marks", "00000019081b0000 01 0000000000000077 0000000000000102"),
     ]
 
     /// The bytes of a frame, whatever white space stands between the digits.

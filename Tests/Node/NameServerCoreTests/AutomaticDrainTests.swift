@@ -105,12 +105,17 @@ import Testing
     }
 
     /// The node hands its brokers to a second one, which hands them to a third.
-    @Test(arguments: [1, 2]) func aHandoverNamesTheOrderedTopics(hops: Int) throws {
+    @Test(arguments: [1, 2], [0, 1_100]) func aHandoverNamesTheOrderedTopics(hops: Int, others: Int) throws {
         let topics = ["plain", "order", "FIFO"]
+        let ordered = (0..<others).map { TopicConfig(topicName: "keyed-\($0)") }.map { topic in
+            var topic = topic
+            topic.order = true
+            return topic
+        }
         for (connection, broker) in [(1, Self.first), (3, Self.second)] as [(UInt64, Registration)] {
             var changed = broker.with { ($0.version.counter, $0.topics) = (7, topics.map { Registration.topic($0) }) }
             (changed.topics[1].order, changed.topics[2].attributes) = (true, ["message.type": "FIFO"])
-            node.register(changed, from: connection)
+            node.register(changed.with { $0.topics += ordered }, from: connection)
         }
         try silence(Self.first.identity)
         var last = node
@@ -123,16 +128,7 @@ import Testing
         let target = CoreNode(
             tracking: Hearsay.key, detector: FailureDetector(policy: .protect, timeouts: source.core.detector.timeouts))
         target.pass(source.now - target.now)
-        var next: UInt64 = 0
-        while let served = source.core.served(from: next) {
-            next = served.number + 1
-            var image = ByteWriter()
-            source.core.encodeServedImages(of: [served.number], into: &image)
-            var replica = LearnedReplica(
-                summary: served.summary, origin: "ns-1", isProvisional: true, usableUntil: target.now + .seconds(60))
-            (replica.silentSince, replica.orderedTopics) = (served.silentSince, served.orderedTopics)
-            #expect(target.learn([replica], images: image.array()) == [.learned])
-        }
+        #expect(target.takeHandover(from: source) == [.learned, .learned])
         return target
     }
 }

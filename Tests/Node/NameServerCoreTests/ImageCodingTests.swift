@@ -54,7 +54,9 @@ import Testing
         .init(what: "too many names", bytes: [0x81, 0x80, 0x40, 1, 0x41], code: .limit),
         .init(what: "too many topics", bytes: [1, 1, 0x41, 0x81, 0x80, 0x10, 0] + topic, code: .limit),
         .init(what: "more topics than bytes", bytes: [1, 1, 0x41, 2, 0] + topic, code: .length),
-        .init(what: "order is 2", bytes: one.dropLast() + [2], code: .number),
+        .init(what: "an unknown bit beside order", bytes: one.dropLast() + [64], code: .number),
+        .init(what: "an unknown ordering", bytes: one.dropLast() + [6], code: .number),
+        .init(what: "an unknown presence", bytes: one.dropLast() + [24], code: .number),
         .init(what: "a number is padded", bytes: [1, 1, 0x41, 1, 0, 0x90, 0x00, 8, 12, 0, 0], code: .number),
         .init(
             what: "a number has 33 bits", bytes: [1, 1, 0x41, 1, 0, 0x80, 0x80, 0x80, 0x80, 0x10, 8, 12, 0, 0],

@@ -27,7 +27,7 @@ import Testing
         #expect(node.learn(later) == .isFirstHand && permission() == 6)
         _ = node.takeDirectives()
 
-        later.replica.replaces = [Self.readOnly.identity]
+        later.replica.laterThan = [Self.readOnly.identity]
         #expect(node.learn(later) == .learned)
         #expect(permission() == 4 && permission("New") == 6 && node.group().count == 2)
         #expect(node.eventKinds == [.replaced, .learned])

@@ -175,7 +175,7 @@ import Testing
 
     private func learn(_ summaries: [RegistrationSummary], _ images: [UInt8], at node: CoreNode) {
         let replicas = summaries.map {
-            LearnedReplica(summary: $0, origin: "ns-1", isProvisional: false, usableUntil: node.now + .seconds(120))
+            LearnedReplica(summary: $0, origin: "ns-1", state: .witnessed(until: node.now + .seconds(120)))
         }
         #expect(node.learn(replicas, images: images) == [.learned])
     }

@@ -69,7 +69,7 @@ import Testing
         let replicas = all.map {
             LearnedReplica(
                 summary: $0.summary, origin: "ns-2", originSource: $0.token == nil ? "ns-1" : nil,
-                isProvisional: true, usableUntil: fresh.now + .seconds(60))
+                state: .handedOver(until: fresh.now + .seconds(60)))
         }
         #expect(fresh.learn(replicas, images: output.array()).allSatisfy { $0 == .learned })
     }
@@ -109,7 +109,7 @@ import Testing
         var output = ByteWriter()
         source.core.encodeImages(of: tokens, into: &output)
         let replicas = tokens.compactMap { source.core.summary(of: $0) }.map {
-            LearnedReplica(summary: $0, origin: "ns-1", isProvisional: true, usableUntil: fresh.now + .seconds(60))
+            LearnedReplica(summary: $0, origin: "ns-1", state: .handedOver(until: fresh.now + .seconds(60)))
         }
         #expect(fresh.learn(replicas, images: output.array()) == tokens.map { _ in .learned })
     }

@@ -32,9 +32,11 @@ struct LearnedModel {
         let rivals = excluded(by: hearsay.identity)
         for rival in rivals where rival != hearsay.identity {
             guard let held = entries[rival] else { continue }
+            let isElection =
+                rival.id == hearsay.id && rival.cluster == hearsay.cluster && rival.address != hearsay.address
+                && hearsay.stateVersion != held.hearsay.stateVersion
             let isNewer =
-                hearsay.stateVersion > held.hearsay.stateVersion
-                || hearsay.stateVersion == held.hearsay.stateVersion && until > held.usableUntil
+                isElection ? hearsay.stateVersion > held.hearsay.stateVersion : hearsay.laterThan.contains(rival)
             if !isNewer { return .slotTaken }
         }
         var entry = Entry(hearsay: hearsay, usableUntil: until)
@@ -55,26 +57,65 @@ struct LearnedModel {
         }
     }
 
+    /// Whether a learned replica with a stateVersion above 0 has the id at another address.
+    func outranks(_ replica: ReplicaIdentity) -> Bool {
+        entries.contains { other, entry in
+            (other.cluster, other.name, other.id) == (replica.cluster, replica.name, replica.id)
+                && other.address != replica.address && entry.hearsay.stateVersion > 0
+        }
+    }
+
     /// An accepted registration, which `model` has taken in.
-    mutating func giveWay(to registration: Registration, beside model: ReferenceModel) {
+    mutating func giveWay(to registration: Registration, beside model: inout ReferenceModel, formerly: ReferenceModel) {
         let identity = registration.identity
-        if let own = entries[identity] { givingWay[identity] = own.hearsay }
-        for other in excluded(by: identity) {
-            entries[other] = nil
-            if other != identity { givingWay[other] = nil }
+        if let former = supplier(of: identity.name, formerly),
+            supplier(of: identity.name, model)?.identity != former.identity
+        {
+            keepTopics(of: former, in: &model)
+        }
+        if let own = entries.removeValue(forKey: identity) { givingWay[identity] = own.hearsay }
+        for other in excluded(by: identity).sorted(by: { $0.id < $1.id }) where other != identity {
+            remove(other, beside: &model)
         }
         guard let own = givingWay[identity] else { return }
         let isComplete = own.topics.allSatisfy { model.topics[$0.name]?[identity.name] != nil }
         let contributes =
             identity.id == 0
             || registration.actingMaster != nil && model.groups[identity.name]?.smallest == identity.id
-        if isComplete || !contributes || model.deletesUnnamedTopics { givingWay[identity] = nil }
+        if isComplete || !contributes { remove(identity, beside: &model) }
+    }
+
+    /// The learned replica whose topics its group shows.
+    private func supplier(of name: String, _ model: ReferenceModel) -> Hearsay? {
+        let replicas = (entries.values.map(\.hearsay) + givingWay.values).filter { $0.name == name }
+        guard let first = replicas.min(by: { $0.id < $1.id }) else { return nil }
+        let isSmallest = model.groups[name]?.smallest ?? first.id >= first.id
+        return first.id == 0 || first.actingMaster != nil && isSmallest ? first : nil
+    }
+
+    /// The topics of a supplier stay if its group has a first-hand replica.
+    mutating func remove(_ replica: ReplicaIdentity, beside model: inout ReferenceModel) {
+        if let supplier = supplier(of: replica.name, model), supplier.identity == replica {
+            keepTopics(of: supplier, in: &model)
+        }
+        (entries[replica], givingWay[replica]) = (nil, nil)
+    }
+
+    private func keepTopics(of replica: Hearsay, in model: inout ReferenceModel) {
+        guard let group = model.groups[replica.name] else { return }
+        let isReadOnly = replica.id != 0 && replica.actingMaster == true || group.actsAsMaster && group.slots[0] == nil
+        for (name, topic) in replica.topics where model.topics[name]?[replica.name] == nil {
+            model.topics[name, default: [:]][replica.name] = QueueData(
+                brokerName: replica.name, readQueueNums: topic.readQueues, writeQueueNums: topic.writeQueues,
+                perm: isReadOnly ? topic.permission & ~2 : topic.permission, topicSysFlag: topic.systemFlag)
+        }
     }
 
     /// A replica that is gone has nothing to come.
-    mutating func prune(beside model: ReferenceModel) {
-        givingWay = givingWay.filter { replica, _ in
-            model.live[.init(cluster: replica.cluster, name: replica.name, address: replica.address)] != nil
+    mutating func prune(beside model: inout ReferenceModel) {
+        for replica in givingWay.keys.sorted(by: { $0.id < $1.id })
+        where model.live[.init(cluster: replica.cluster, name: replica.name, address: replica.address)] == nil {
+            remove(replica, beside: &model)
         }
     }
 
@@ -94,11 +135,18 @@ struct LearnedModel {
         }
     }
 
-    mutating func unregister(name: String, address: String) {
-        entries = entries.filter { $0.key.name != name || $0.key.address != address }
+    mutating func unregister(name: String, address: String, beside model: inout ReferenceModel) {
+        for replica in entries.keys where replica.name == name && replica.address == address {
+            remove(replica, beside: &model)
+        }
     }
 
-    mutating func scan(now: Instant) { entries = entries.filter { $0.value.usableUntil >= now } }
+    mutating func scan(now: Instant, beside model: inout ReferenceModel) {
+        for (replica, entry) in entries.sorted(by: { $0.value.usableUntil < $1.value.usableUntil })
+        where entry.usableUntil < now {
+            remove(replica, beside: &model)
+        }
+    }
 
     // MARK: Reading
 

@@ -5,8 +5,7 @@ import Testing
 
 @testable import NameServerCore
 
-/// Random steps on a node that learns, a model of its merged view, and a node that gets the same requests and learns
-/// nothing.
+/// Random steps on a node that learns, and on a model of its merged view.
 @Suite struct LearnedModelTests {
     /// 3,200 steps in all. A failure prints the seed and step; put the seed here alone to repeat it.
     static let seeds: [UInt64] = [11, 12, 13, 14, 15, 16, 17, 18]
@@ -23,11 +22,6 @@ import Testing
         }
         #expect(run.counts.learned > 40 && run.counts.ranOut > 1 && run.counts.mixedGroups > 100, "\(run.counts)")
         #expect(run.counts.outcomes == [.learned, .isFirstHand, .slotTaken, .outdated])
-        // What was learned leaves no trace.
-        run.node.forgetAll()
-        #expect(run.everything(run.node) == run.everything(run.shadow))
-        let hearsay = run.node.core.registry.learnedTable.count + run.node.core.registry.learnedTable.topicNames.count
-        #expect(hearsay + run.node.core.registry.learnedTable.groupNames.count == 0)
     }
 
     @Test("Forgetting each one leaves no name behind", arguments: seeds) func leavesNothing(_ seed: UInt64) {
@@ -38,10 +32,9 @@ import Testing
         let table = (
             run.node.core.registry.learnedTable.count, run.node.core.registry.learnedTable.topicNames.count,
             run.node.core.registry.learnedTable.groupNames.count,
-            run.node.core.registry.learnedTable.clusters.count, run.node.core.registry.learnedTable.nextExpiry == nil
+            run.node.core.registry.learnedTable.clusters.count, run.node.core.registry.learnedTable.isEmpty
         )
         #expect(table == (0, 0, 0, 0, true))
-        #expect(run.everything(run.node) == run.everything(run.shadow))
     }
 }
 
@@ -57,8 +50,6 @@ private struct LearnedRun {
     }
 
     let node = CoreNode.tracking()
-    /// Gets every request that `node` gets.
-    let shadow = CoreNode.tracking()
     var model = ReferenceModel()
     var hearsay = LearnedModel()
     var generator: SeededGenerator
@@ -78,19 +69,13 @@ private struct LearnedRun {
     private mutating func chance(_ percent: Int) -> Bool { any(100) < percent }
     private mutating func address() -> String { "10.0.0.\(any(8)):10911" }
 
-    func everything(_ node: CoreNode) -> [String] {
-        node.everything(topics: Self.topics, groups: Self.names, clusters: Self.clusters)
-    }
-
     // MARK: Steps
 
     /// Does one thing to all; says what.
     mutating func act() -> String {
         let pause = Duration.milliseconds(any(60))
-        for node in [node, shadow] {
-            _ = node.takeDirectives()
-            node.pass(pause)
-        }
+        _ = node.takeDirectives()
+        node.pass(pause)
         switch any(100) {
         case 0..<22: return register()
         case 22..<62: return learn()
@@ -126,25 +111,21 @@ private struct LearnedRun {
             latest = registration
         }
         let connection = UInt64(1 + any(6))
-        let answers = both { $0.register(registration, from: connection) }
+        let answer = node.register(registration, from: connection)
         let isOvertaken = model.isOvertaken(registration, from: connection)
+        // These registrations have the stateVersion 0.
+        if !isOvertaken, hearsay.outranks(registration.identity) {
+            model.turnDown(registration, from: connection)
+            if answer.code != 0 { disagreement += "answer \(answer)\n" }
+            return "outranked registration \(registration)"
+        }
+        let before = model
         let expected = model.register(registration, from: connection, now: node.now)
-        if answers[0].code == 0, !isOvertaken, model.live[registration.key] != nil {
-            hearsay.giveWay(to: registration, beside: model)
+        if answer.code == 0, !isOvertaken, model.live[registration.key] != nil {
+            hearsay.giveWay(to: registration, beside: &model, formerly: before)
         }
-        if answers[0] != answers[1] || answers[0].code != expected.code {
-            disagreement += "answers \(answers), expected \(expected)\n"
-        }
+        if answer.code != expected.code { disagreement += "answer \(answer), expected \(expected)\n" }
         return "registration \(registration)"
-    }
-
-    /// The answers of the node and of its shadow, which must be equal.
-    private func both(_ ask: (CoreNode) -> RemotingCommand) -> [RemotingCommand] {
-        [node, shadow].map { node in
-            var answer = ask(node)
-            answer.opaque = 0
-            return answer
-        }
     }
 
     private mutating func topics() -> [String] {
@@ -167,9 +148,11 @@ private struct LearnedRun {
         told.topics = names.map { name in
             Hearsay.topic(name, Int32(3 + any(2)), 4, perm: [6, 4, 7][any(3)], flag: Int32(any(4)))
         }
-        // That would remove a first-hand entry, which the shadow keeps. `DisplacementTests` has the case.
+        if chance(50) { told.laterThan = Array(hearsay.entries.keys) }
+        // These would remove a first-hand entry. `DisplacementTests` and `SlotHolderTests` have the cases.
         let key = ReferenceModel.LiveKey(cluster: told.cluster, name: told.name, address: told.address)
         if model.live[key]?.isDisplaced == true { return "nothing" }
+        if model.groups[told.name]?.slots[told.id] != nil { told.stateVersion = 0 }
         let (outcome, expected) = (node.learn(told), hearsay.learn(told, now: node.now, beside: model))
         counts.outcomes.insert(outcome)
         if outcome == .learned { counts.learned += 1 }
@@ -180,7 +163,7 @@ private struct LearnedRun {
     private mutating func forget() -> String {
         guard let replica = hearsay.entries.keys.sorted(by: { "\($0)" < "\($1)" }).first else { return "nothing" }
         node.forget(replica)
-        hearsay.entries[replica] = nil
+        hearsay.remove(replica, beside: &model)
         return "forgetting \(replica)"
     }
 
@@ -189,7 +172,7 @@ private struct LearnedRun {
         guard !replicas.isEmpty else { return "nothing" }
         let replica = replicas[any(replicas.count)]
         let until = node.now + .milliseconds(any(3_000) - 100)
-        node.core.extendLearned(replica, usableUntil: until, isProvisional: chance(50))
+        node.setState(.leased(until: until, isProvisional: chance(50)), of: replica)
         hearsay.entries[replica]?.usableUntil = until
         return "extending \(replica) to \(until)"
     }
@@ -197,23 +180,21 @@ private struct LearnedRun {
     private mutating func unregister() -> String {
         let (cluster, name) = (Self.clusters[any(2)], Self.names[any(4)])
         let (address, connection) = (address(), UInt64(1 + any(6)))
-        for node in [node, shadow] { node.unregister(address, name: name, cluster: cluster, from: connection) }
+        node.unregister(address, name: name, cluster: cluster, from: connection)
+        hearsay.unregister(name: name, address: address, beside: &model)
         model.unregister(cluster, name, address, from: connection)
-        hearsay.unregister(name: name, address: address)
         return "unregistration of \(cluster) \(name) \(address) over \(connection)"
     }
 
     private mutating func scan() -> String {
         let pause = Duration.milliseconds(chance(30) ? 800 : 0)
-        for node in [node, shadow] {
-            node.pass(pause)
-            node.scan()
-        }
+        node.pass(pause)
+        node.scan()
         let before = hearsay.entries.count
-        hearsay.scan(now: node.now)
+        hearsay.scan(now: node.now, beside: &model)
         counts.ranOut += before - hearsay.entries.count
         for connection in model.scan(now: node.now) {
-            for node in [node, shadow] { node.close(connection) }
+            node.close(connection)
             model.close(connection)
         }
         return "scan"
@@ -221,7 +202,7 @@ private struct LearnedRun {
 
     private mutating func close() -> String {
         let connection = UInt64(1 + any(6))
-        for node in [node, shadow] { node.close(connection) }
+        node.close(connection)
         model.close(connection)
         return "closing of \(connection)"
     }
@@ -229,7 +210,7 @@ private struct LearnedRun {
     private mutating func changePermissions() -> String {
         let (name, isWipe) = (Self.names[any(4)], chance(50))
         let code = isWipe ? RequestCode.wipeWritePermOfBroker : RequestCode.addWritePermOfBroker
-        _ = both { $0.call(code, ["brokerName": name]) }
+        _ = node.call(code, ["brokerName": name])
         hearsay.setPermissions(name, grants: !isWipe)
         model.setPermissions(name) { isWipe ? $0 & ~2 : 6 }
         return "permissions of \(name), wiped: \(isWipe)"
@@ -237,17 +218,16 @@ private struct LearnedRun {
 
     private mutating func queryVersion() -> String {
         let key = ReferenceModel.LiveKey(cluster: Self.clusters[any(2)], name: Self.names[any(4)], address: address())
-        // A learned replica can take a lapsed broker's id at only one of the two nodes. `LapsedBrokerTests` has that case.
+        // A learned replica can take a lapsed broker's id. `LapsedBrokerTests` has that case.
         if model.lapsed[key] != nil { return "no question" }
-        let answers = both { $0.call(RequestCode.queryDataVersion, key.fields) }
-        if answers[0] != answers[1] { disagreement += "answers \(answers)\n" }
+        _ = node.call(RequestCode.queryDataVersion, key.fields)
         model.heartbeat(key, now: node.now)
         return "question for the version of \(key)"
     }
 
     private mutating func deleteTopic() -> String {
         let topic = Self.topics[any(8)]
-        for node in [node, shadow] { _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": topic]) }
+        _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": topic])
         hearsay.deleteTopic(topic)
         model.deleteTopic(topic, cluster: nil)
         return "deletion of \(topic)"
@@ -255,17 +235,14 @@ private struct LearnedRun {
 
     private mutating func changeSettings() -> String {
         model.supportsActingMaster.toggle()
-        for node in [node, shadow] {
-            _ = node.call(
-                RequestCode.updateNameServerConfig, body: "supportActingMaster=\(model.supportsActingMaster)")
-        }
+        _ = node.call(RequestCode.updateNameServerConfig, body: "supportActingMaster=\(model.supportsActingMaster)")
         return "acting masters: \(model.supportsActingMaster)"
     }
 
     // MARK: Comparing
 
     mutating func agrees() -> Bool {
-        hearsay.prune(beside: model)
+        hearsay.prune(beside: &model)
         let merged = hearsay.merged(with: model)
         if model.groups.contains(where: { name, group in
             merged.groups[name]?.slots.count ?? 0 > group.slots.count
@@ -274,8 +251,6 @@ private struct LearnedRun {
         }
         compareRoutes(merged)
         compareLists(merged)
-        let (notices, expected) = (node.notifications.map(\.addresses), shadow.notifications.map(\.addresses))
-        if notices != expected { disagreement += "notifications \(notices), expected \(expected)\n" }
         if Set(node.core.learned.map(\.summary.identity)) != Set(hearsay.entries.keys) {
             disagreement += "learned \(node.core.learned), expected \(hearsay.entries)\n"
         }

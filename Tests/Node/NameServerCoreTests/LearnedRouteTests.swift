@@ -80,10 +80,10 @@ import Testing
             ],
             route: "broker-a{0:8} 6/8/8"),
         Situation(
-            what: "Of equal states the one that may be served longer",
+            what: "Of equal states the one that the evidence shows to be later",
             learned: [
                 { Hearsay().with { $0.address = "10.0.0.8:10911" } },
-                { Hearsay().with { $0.usableFor = .seconds(61) } },
+                { Hearsay().with { $0.laterThan = [$0.with { $0.address = "10.0.0.8:10911" }.identity] } },
             ],
             route: "broker-a{0:1} 6/8/8"),
         Situation(

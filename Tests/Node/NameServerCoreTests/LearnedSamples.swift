@@ -19,6 +19,8 @@ struct Hearsay {
     ]
     var origin = "ns-2"
     var isProvisional = false
+    /// Besides its own learned entry, which `CoreNode.learn` adds.
+    var laterThan: [ReplicaIdentity] = []
     /// From when it is learned.
     var usableFor = Duration.seconds(60)
 
@@ -46,8 +48,9 @@ struct Hearsay {
             version: RegistrationVersion(stateVersion: stateVersion, timestamp: 1_700_000_000_000, counter: 1),
             registrationHash: 0, topicCount: topics.count)
         summary.registrationHash = images.registrationHash(of: 0, RegistrationFields(summary), under: Hearsay.key)
-        let replica = LearnedReplica(
-            summary: summary, origin: origin, isProvisional: isProvisional, usableUntil: now + usableFor)
+        var replica = LearnedReplica(
+            summary: summary, origin: origin, state: .leased(until: now + usableFor, isProvisional: isProvisional))
+        replica.laterThan = laterThan
         return LearnedRegistration(replica: replica, image: images.encoded(replica: 0))
     }
 }
@@ -60,6 +63,12 @@ struct LearnedRegistration {
     var summary: RegistrationSummary {
         get { replica.summary }
         set { replica.summary = newValue }
+    }
+}
+
+extension LearnedState {
+    static func leased(until end: Instant, isProvisional: Bool) -> LearnedState {
+        isProvisional ? .handedOver(until: end) : .witnessed(until: end)
     }
 }
 
@@ -79,18 +88,39 @@ extension CoreNode {
     }
 
     func learn(_ replicas: [LearnedReplica], images: [UInt8]) -> [LearnOutcome] {
-        core.learn(replicas, images: images, now: now, wallTime: wallTime, directives: &directives)
+        var replicas = replicas
+        for (index, replica) in replicas.enumerated() where core.learned(replica.summary.identity) != nil {
+            replicas[index].laterThan.append(replica.summary.identity)
+        }
+        return core.learn(replicas, images: images, now: now, wallTime: wallTime, directives: &directives)
     }
 
-    func forget(_ replica: ReplicaIdentity, cause: String = "told to") {
-        core.forgetLearned(replica, cause: cause, now: now, wallTime: wallTime, directives: &directives)
+    /// Takes over all that the source serves, as a node that starts does.
+    @discardableResult
+    func takeHandover(from source: CoreNode, withMarks: Bool = true) -> [LearnOutcome] {
+        var (next, outcomes) = (UInt64(0), [LearnOutcome]())
+        while let served = source.core.served(from: next, withMarks: withMarks) {
+            next = served.number + 1
+            var image = ByteWriter()
+            source.core.encodeServedImages(of: [served.number], withMarks: withMarks, into: &image)
+            precondition(image.count <= served.imageBytes, "an image is longer than its bound")
+            var replica = LearnedReplica(
+                summary: served.summary, origin: "ns-1", state: .handedOver(until: now + .seconds(120)))
+            (replica.silentSince, replica.isFromHandover, replica.isWiped) = (served.silentSince, true, served.isWiped)
+            outcomes += learn([replica], images: image.array())
+        }
+        return outcomes
     }
 
-    func forgetAll(cause: String = "told to") {
-        core.forgetAllLearned(cause: cause, now: now, wallTime: wallTime, directives: &directives)
+    func setState(_ state: LearnedState, of replica: ReplicaIdentity) {
+        core.setState(state, ofLearned: replica, now: now, wallTime: wallTime, directives: &directives)
     }
 
-    /// What the core dropped by itself since the last `takeDirectives`.
+    func forget(_ replica: ReplicaIdentity) { setState(.withdrawn(hasUnregistered: false), of: replica) }
+
+    func forgetAll() { for replica in core.learned { forget(replica.summary.identity) } }
+
+    /// What the core has dropped since the last `takeDirectives`.
     var drops: [(ReplicaIdentity, LearnedDrop)] {
         directives.compactMap { if case .learnedDropped(let replica, let drop) = $0 { (replica, drop) } else { nil } }
     }

@@ -207,7 +207,7 @@ import Testing
         let node = CoreNode.tracking()
         node.learn()
         node.learn(slot.with { ($0.id, $0.usableFor) = (1, .seconds(50)) })
-        node.core.extendLearned(Hearsay().identity, usableUntil: node.now + .seconds(10), isProvisional: true)
+        node.setState(.handedOver(until: node.now + .seconds(10)), of: Hearsay().identity)
         #expect(node.core.learned(Hearsay().identity)?.isProvisional == true)
         _ = node.takeDirectives()
         #expect(node.core.nextDeadline == node.now + .seconds(10))
@@ -223,7 +223,7 @@ import Testing
                 == [
                     "broker-a:0 at 10.0.0.1:10911, learned from ns-2, is no longer served: no peer has reported a heartbeat in time"
                 ])
-        node.core.extendLearned(Hearsay().identity, usableUntil: node.now + .seconds(99), isProvisional: false)
+        node.setState(.witnessed(until: node.now + .seconds(99)), of: Hearsay().identity)
         #expect(node.core.learned.map(\.summary.identity.id) == [1], "what is gone is not brought back")
         node.pass(.seconds(41))
         node.scan()
@@ -244,25 +244,16 @@ import Testing
         #expect(node.clusterInfo() == #"{"brokerAddrTable":{},"clusterAddrTable":{}}"#)
     }
 
-    @Test("Forgetting one, forgetting all") func forgets() {
+    @Test(arguments: [(false, "no peer reports it any more"), (true, "it unregistered at a peer")])
+    func aWithdrawnLeaseEndsItAtOnce(hasUnregistered: Bool, cause: String) {
         let node = CoreNode.tracking()
-        for number in 0..<5 {
-            node.learn(Hearsay().with { ($0.name, $0.address) = ("broker-\(number)", "10.0.0.\(number):1") })
-        }
-        _ = node.takeDirectives()
         node.forget(Hearsay().identity)
         #expect(node.directives.isEmpty, "nobody knows it")
-        node.forget(node.core.learned[2].summary.identity, cause: "the peer is gone")
-        #expect(
-            node.eventTexts == ["broker-2:0 at 10.0.0.2:1, learned from ns-2, is no longer served: the peer is gone"])
+        node.learn()
         _ = node.takeDirectives()
-        node.forgetAll(cause: "the warm-up is over")
-        #expect(node.eventTexts == ["4 learned brokers no longer served: the warm-up is over"])
-        #expect(
-            node.drops.isEmpty && node.core.learned.isEmpty && node.core.registry.learnedTable.topicNames.count == 0)
-        _ = node.takeDirectives()
-        node.forgetAll()
-        #expect(node.directives.isEmpty)
+        node.setState(.withdrawn(hasUnregistered: hasUnregistered), of: Hearsay().identity)
+        #expect(node.eventTexts == ["broker-a:0 at 10.0.0.1:10911, learned from ns-2, is no longer served: \(cause)"])
+        #expect(node.drops.count == 1 && node.core.registry.learnedTable.topicNames.count == 0)
     }
 
     // MARK: Who must not see it
@@ -338,7 +329,7 @@ import Testing
         {
             node.learn(Hearsay().with { ($0.name, $0.id, $0.address) = (name, id, address) })
         }
-        node.core.extendLearned(node.core.learned[0].summary.identity, usableUntil: node.now, isProvisional: true)
+        node.setState(.handedOver(until: node.now), of: node.core.learned[0].summary.identity)
         node.pass(.milliseconds(1_500))
         let status = node.call(RequestCode.getNodeStatus).text
         func member(_ name: String, _ id: Int, _ address: String, _ rest: String) -> String {

@@ -38,7 +38,7 @@ import Testing
         let old = Registration().with { ($0.version.counter, $0.version.timestamp) = (0, timestamp) }
         node.register(old, from: 2)
         var later = Hearsay(topics: [Hearsay.topic("A", perm: 4)]).registration(at: node.now)
-        later.replica.replaces = [later.summary.identity]
+        later.replica.laterThan = [later.summary.identity]
         #expect(node.learn(later) == .learned)
         #expect(node.register(old.with { $0.version.counter = counter }, from: connection).code == 0)
         #expect(node.routeData("A")?.queueDatas.first?.perm == (isApplied ? 6 : 4))

@@ -112,8 +112,7 @@ struct ReferenceModel {
             let rival = live[LiveKey(cluster: cluster, name: name, address: holder)],
             rival.version.stateVersion > request.version.stateVersion
         {
-            registered[connection, default: []].insert(key)
-            removeReplica(key)
+            turnDown(request, from: connection)
             return Answer()
         }
         if let returning {
@@ -176,6 +175,12 @@ struct ReferenceModel {
 
     /// 10b, but a version's word counts once for each topic, not for all of them: a table may come in pieces, and a change may
     /// have been missed.
+    /// Another broker has the id, with a higher stateVersion.
+    mutating func turnDown(_ request: Registration, from connection: UInt64) {
+        registered[connection, default: []].insert(request.key)
+        removeReplica(request.key)
+    }
+
     private mutating func registerTopics(
         _ request: Registration, _ name: String, _ isPrimeSlave: Bool, _ isNew: Bool, _ named: Set<String>?
     ) {

@@ -190,7 +190,7 @@ import Testing
         #expect(visible(node).isEmpty)
     }
 
-    @Test("What never comes goes after two periods, or with the replica") func endsTheRest() {
+    @Test("What never comes stays after two periods, and goes with the replica") func endsTheRest() {
         let node = CoreNode.tracking()
         for isGone in [false, true] {
             learned(node, "ABCD")
@@ -203,7 +203,7 @@ import Testing
             #expect(visible(node) == "ABCD")
             if isGone { node.unregister() } else { node.pass(.seconds(6)) }
             node.scan()
-            #expect(visible(node) == (isGone ? "" : "AB"))
+            #expect(visible(node) == (isGone ? "" : "ABCD"))
             node.unregister()
         }
         #expect(node.core.nextDeadline == nil)

@@ -1,7 +1,6 @@
 import Basics
 
-/// What the gossip core asks of its node's tables. Only what the node heard itself is visible through it (rule R1): no
-/// learned registration, no residue.
+/// What the gossip core asks of its node's tables. Only first-hand registrations are visible through it (rule R1).
 package protocol FirstHandTables: ~Copyable {
     /// Nil when the replica has no live entry.
     func hearing(of replica: ReplicaToken) -> Hearing?
@@ -14,7 +13,13 @@ package protocol FirstHandTables: ~Copyable {
     func lateReplicas(at now: Instant) -> [ReplicaToken]
     /// Appends the registration images of the replicas, in this order, as one run of bytes that only the tables of
     /// another node read (format: NameServerCore, `ImageCoding`).
-    func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter)
+    ///
+    /// - Parameter withMarks: adds what the node knows of the topics besides their registration, and the group's other topics.
+    func encodeImages(of replicas: [ReplicaToken], withMarks: Bool, into output: inout ByteWriter)
+    /// Changes with the topics that the replica has left behind, and is 0 without any.
+    func marksDigest(of replica: ReplicaToken) -> UInt64
+    /// Whether the entries that have the candidate's broker id or address would yield to it.
+    func hasPlace(for candidate: LearnedReplica) -> Bool
     /// A digest of all key-values, under this hash.
     func keyValueDigest(hash: KeyedHash) -> UInt64
     /// A digest of what administrators changed in topics and permissions, under this hash.

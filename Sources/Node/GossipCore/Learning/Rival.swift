@@ -1,6 +1,7 @@
 import Basics
 
 /// An entry of this node that has the broker name of another registration, and its id or address. Only one of the two can be served.
+/// The registry decides which, from the stateVersions and from gossip's evidence of which registration is the later one.
 struct Rival {
     let replica: UInt64
     let summary: RegistrationSummary
@@ -14,14 +15,14 @@ struct Rival {
         (self.replica, self.summary, self.hearing) = (replica, summary, hearing)
     }
 
-    /// Whether the registration that `peer` has replaces this entry. A first-hand entry must be late.
-    func yields(
-        to remote: RemoteItem, at peer: Int, _ learned: LearnedBrokers, _ reports: PeerReports,
+    /// Whether the evidence shows that the broker sent this entry's registration before one that a witness `received` then.
+    func isEarlier(
+        than remote: RemoteItem, received: AgeBound, _ learned: LearnedBrokers, _ reports: PeerReports,
         _ settings: GossipSettings
     ) -> Bool {
         let new = remote.summary
-        guard let received = reports.receipt(of: remote, at: peer) else { return false }
-        guard let hearing else { return learned.yields(replica, to: new, received: received, reports) }
+        guard let hearing else { return learned.isEarlier(replica, than: new, received: received, reports) }
+        // A registration from before an election can wait in a connection, and arrive at a peer much later.
         guard new.version.stateVersion >= summary.version.stateVersion, !new.isSameState(as: summary) else {
             return false
         }

@@ -1,6 +1,6 @@
-// Decides which of a peer's registrations this node may serve, and fetches them. A registration is wanted if this node lacks the
-// broker, or if its own entry is late and the peers have a newer one. It must have differed for two exchanges, because a change on
-// its way to both nodes differs for one. Each link fetches one image at a time, in parts. `LearnedBrokers` keeps the result.
+// Fetches the registrations of peers that this node lacks, and offers them to the registry. A registration is wanted if this node
+// lacks the broker, or if its own entry is late. It must have differed for two exchanges, because a change on its way to both nodes
+// differs for one. Each link fetches one image at a time, in parts, and only if the registry would admit it.
 
 import Basics
 
@@ -22,10 +22,15 @@ final class Learner: GossipPart {
     private let reconciler: Reconciler
     private let learned: LearnedBrokers
     private let witnesses: Witnesses
+    private let marks: MarksExchange
     private let links = PerPeer<LinkState>()
 
-    init(_ context: GossipContext, _ reconciler: Reconciler, _ learned: LearnedBrokers, _ witnesses: Witnesses) {
-        (self.context, self.reconciler, self.learned, self.witnesses) = (context, reconciler, learned, witnesses)
+    init(
+        _ context: GossipContext, _ reconciler: Reconciler, _ learned: LearnedBrokers, _ witnesses: Witnesses,
+        _ marks: MarksExchange
+    ) {
+        (self.context, self.reconciler, self.learned) = (context, reconciler, learned)
+        (self.witnesses, self.marks) = (witnesses, marks)
     }
 
     func linkClosed(_ peer: Peer) { links.reset(peer) }
@@ -68,7 +73,11 @@ final class Learner: GossipPart {
         link.examinedRoot = difference.unnamed.isEmpty ? difference.compared?.peer : nil
         guard context.state != .warming else { return }
         link.queue = []
-        for (item, remote) in difference.remote where learned[remote.replica]?.item != item {
+        for (item, remote) in difference.remote {
+            if learned[remote.replica]?.item == item {
+                if hasOutdatedMarks(remote.replica, item: item) { link.queue.append(item) }
+                continue
+            }
             // Counting stops at two, which saves a write in each later exchange.
             if remote.exchanges < 2 { reconciler.countExchange(item, at: peer) }
             // The usual difference is a change in transit, which needs no search for rivals.
@@ -109,21 +118,39 @@ final class Learner: GossipPart {
             where: context.isMember) + 1
     }
 
+    /// Whether no witness of the learned registration has the marks of this node's copy. One is enough, so that two witnesses
+    /// with different marks do not replace each other's copy.
+    private func hasOutdatedMarks(_ replica: UInt64, item: UInt64) -> Bool {
+        !peers.contains { peer in
+            peer.isWitness && reconciler[peer].remote[item] != nil
+                && marks.digest(of: replica, at: peer) == learned[replica]?.marks
+        }
+    }
+
     private func provenUntil(_ remote: RemoteItem, now: Instant) -> Instant? {
         witnesses.reports(at: now).provenUntil(of: remote.replica, timeout: remote.summary.grantedTimeout)
     }
 
-    /// The entries that a peer's registration replaces, and the end of its lease; nil if it may not be served, or already is.
-    private func admission(
-        of remote: RemoteItem, item: UInt64, from peer: Peer, _ tables: borrowing some Tables,
-        now: Instant
-    ) -> (rivals: [Rival], until: Instant)? {
-        guard learned[remote.replica]?.item != item, let until = provenUntil(remote, now: now) else { return nil }
+    /// A peer's registration with the evidence for it; nil if it is not wanted, or if the registry would refuse it.
+    private func candidate(
+        _ remote: RemoteItem, item: UInt64, from peer: Peer, _ tables: borrowing some Tables, now: Instant
+    ) -> (replica: LearnedReplica, rivals: [Rival])? {
+        guard let until = provenUntil(remote, now: now) else { return nil }
         let (rivals, reports) = (rivals(of: remote, tables), witnesses.reports(at: now))
-        guard isWanted(remote, item: item, rivals, now: now),
-            rivals.allSatisfy({ $0.yields(to: remote, at: peer.number, learned, reports, settings) })
-        else { return nil }
-        return (rivals, until)
+        var replica = LearnedReplica(summary: remote.summary, origin: peer.name, state: .witnessed(until: until))
+        if learned[remote.replica]?.item == item {
+            guard hasOutdatedMarks(remote.replica, item: item) else { return nil }
+            replica.laterThan = [remote.summary.identity]
+        } else {
+            guard isWanted(remote, item: item, rivals, now: now) else { return nil }
+            if !rivals.isEmpty {
+                guard let received = reports.receipt(of: remote, at: peer.number) else { return nil }
+                replica.laterThan = rivals.filter {
+                    $0.isEarlier(than: remote, received: received, learned, reports, settings)
+                }.map(\.summary.identity)
+            }
+        }
+        return tables.hasPlace(for: replica) ? (replica, rivals) : nil
     }
 
     // MARK: Fetching
@@ -132,7 +159,7 @@ final class Learner: GossipPart {
         let link = links[peer]
         while link.request == nil, let item = link.queue.popLast() {
             guard let remote = reconciler[peer].remote[item], remote.retryAt <= now,
-                admission(of: remote, item: item, from: peer, tables, now: now) != nil
+                candidate(remote, item: item, from: peer, tables, now: now) != nil
             else { continue }
             requestPart(of: item, from: peer, now: now)
         }
@@ -167,7 +194,7 @@ final class Learner: GossipPart {
                 remote.summary.version = record.summary.version
                 reconciler.setVersion(record.summary.version, of: item, at: peer)
             }
-            learn(remote, item: item, target: record.probeTarget, from: peer, tables, now: now)
+            offer(remote, item: item, target: record.probeTarget, from: peer, tables, now: now)
         } else {
             // The image is too long, or the peer sends none. That ends soon if it only suspects the broker.
             let wait = answer.image == nil ? settings.persistence : settings.refusalMemory
@@ -178,18 +205,15 @@ final class Learner: GossipPart {
         return true
     }
 
-    private func learn(
+    private func offer(
         _ remote: RemoteItem, item: UInt64, target: ProbeEndpoint?, from peer: Peer,
         _ tables: borrowing some Tables, now: Instant
     ) {
-        guard let (rivals, until) = admission(of: remote, item: item, from: peer, tables, now: now) else { return }
-        let replica = learned.learn(
-            remote, item: item, target: target, replacing: rivals, from: peer.name, until: until,
-            witnesses.reports(at: now))
-        let registeredAt = witnesses.reports(at: now).registeredAt(remote.replica)
-        for rival in rivals where rival.replica != remote.replica {
-            witnesses.superseded(rival, by: remote.summary.identity, at: registeredAt, now: now)
-        }
-        context.outbox.append(.learn([replica], images: links[peer].image))
+        guard var found = candidate(remote, item: item, from: peer, tables, now: now) else { return }
+        found.replica.probeTarget = target
+        let replica = learned.offer(
+            found.replica, as: remote.replica, item: item, marks: marks.digest(of: remote.replica, at: peer),
+            rivals: found.rivals, witnesses.reports(at: now))
+        context.outbox.append(.offer([replica], images: links[peer].image))
     }
 }

@@ -277,7 +277,7 @@ final class Reconciler: GossipPart {
         }
         var image: ImageChunk?
         if let offset = request.imageOffset, entries.count == 1, entries[0].record != nil {
-            image = imageChunk(ofItem: entries[0].item, from: offset, room: room, tables)
+            image = imageChunk(ofItem: entries[0].item, from: offset, room: room, for: peer, tables)
         }
         guard context.mayAnswer(peer, image?.bytes.count ?? 0, now: now) else { return }
         context.send(.item(.init(echo: request.nonce, clock: now, entries: entries, image: image)), to: peer)
@@ -292,13 +292,13 @@ final class Reconciler: GossipPart {
     }
 
     private func imageChunk(
-        ofItem item: UInt64, from offset: Int, room: Int, _ tables: borrowing some Tables
+        ofItem item: UInt64, from offset: Int, room: Int, for peer: Peer, _ tables: borrowing some Tables
     ) -> ImageChunk? {
         guard let entry = own.replica(item: item), tables.hearing(of: entry.token)?.mayBeCopied == true else {
             return nil
         }
         var image = ByteWriter(capacity: 4_096)
-        tables.encodeImages(of: [entry.token], into: &image)
+        tables.encodeImages(of: [entry.token], withMarks: peer.readsMarks, into: &image)
         guard offset <= image.count, image.count <= WireLimits.imageBytes else { return nil }
         let end = min(image.count, offset + room - ImageChunk.overhead)
         return ImageChunk(offset: offset, total: image.count, bytes: Array(image.bytes[offset..<end]))

@@ -166,13 +166,9 @@ final class Witnesses: GossipPart {
         if old.summary.identity.address != new.address { learned.displace(old.summary.identity, until: now + timeout) }
     }
 
-    /// A replica has registered at this node, which ends its earlier departure and replaces what was learned.
-    func registered(_ replica: UInt64, as identity: ReplicaIdentity, at registeredAt: Instant, now: Instant) {
-        learned.clusterLives(identity.cluster)
-        guard departures.remembers(replica) || learned.hasGroup(identity.name) else { return }
-        departures.returned(replica, at: registeredAt)
-        learned.remove(replica)
-        for rival in learned.rivals(of: identity) { superseded(rival, by: identity, at: registeredAt, now: now) }
+    /// A replica has registered at this node, which ends its earlier departure.
+    func registered(_ replica: UInt64, at registeredAt: Instant) {
+        if departures.remembers(replica) { departures.returned(replica, at: registeredAt) }
     }
 
     // MARK: Unregistrations

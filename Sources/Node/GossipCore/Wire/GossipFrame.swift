@@ -5,7 +5,7 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 4 | bytes of the whole frame, these included, big-endian: 8 to 65,536 |
-/// | 1 | version: 2 for a handover, 3 for answers to probes, 4 for doubts; 5 for key-values, and if a record has a probe target; 6 or 7 if a handover has the fields below; otherwise 1 |
+/// | 1 | version: 2 for a handover, 3 for answers to probes, 4 for doubts; 5 for key-values, and if a record has a probe target; 6 or 7 if a handover has the fields below; 8 for marks; otherwise 1 |
 /// | 1 | kind (`GossipMessage.Kind`) |
 /// | 1 | flags, 0 |
 /// | 1 | reserved, 0 |
@@ -27,8 +27,12 @@ package enum GossipFrame {
     static let wipesVersion: UInt8 = 6
     /// Silent brokers and ordered topics in handovers.
     static let silenceVersion: UInt8 = 7
-    /// The version of the protocol. A peer whose handshake does not name it is refused.
-    package static let newestVersion: UInt8 = silenceVersion
+    /// Marks in images, and their digests.
+    static let marksVersion: UInt8 = 8
+    /// The version of the last release. A peer whose handshake does not name it is refused.
+    package static let oldestVersion: UInt8 = silenceVersion
+    /// The version of the protocol.
+    package static let newestVersion: UInt8 = marksVersion
     /// Bytes before the payload.
     package static let headerBytes = 8
 

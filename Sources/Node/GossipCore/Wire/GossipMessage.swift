@@ -50,6 +50,8 @@ package enum GossipMessage: Hashable, Sendable {
     case keyValuesRequest(KeyValuesRequest)
     /// A part of all key-values.
     case keyValues(KeyValues)
+    /// Digests of the marks in images; comes unasked.
+    case marks(Marks)
 
     /// The byte that names a message in its header; none is ever used again for another. 13 and 14 are reserved.
     package enum Kind: UInt8, Hashable, Sendable, CaseIterable {
@@ -101,6 +103,8 @@ package enum GossipMessage: Hashable, Sendable {
         case keyValuesRequest = 25
         /// `GossipMessage.keyValues`.
         case keyValues = 26
+        /// `GossipMessage.marks`.
+        case marks = 27
 
         /// The lowest version byte of its frames.
         var version: UInt8 {
@@ -109,6 +113,7 @@ package enum GossipMessage: Hashable, Sendable {
             case .signsRequest, .signs: GossipFrame.signsVersion
             case .doubts: GossipFrame.doubtsVersion
             case .keyValuesRequest, .keyValues: GossipFrame.targetsVersion
+            case .marks: GossipFrame.marksVersion
             default: GossipFrame.version
             }
         }
@@ -141,6 +146,7 @@ package enum GossipMessage: Hashable, Sendable {
         case .doubts: .doubts
         case .keyValuesRequest: .keyValuesRequest
         case .keyValues: .keyValues
+        case .marks: .marks
         }
     }
 
@@ -231,6 +237,7 @@ extension GossipMessage {
         case .doubts(let payload): payload.encode(into: &output)
         case .keyValuesRequest(let payload): payload.encode(into: &output)
         case .keyValues(let payload): payload.encode(into: &output)
+        case .marks(let payload): payload.encode(into: &output)
         }
     }
 
@@ -260,6 +267,7 @@ extension GossipMessage {
         case .doubts: self = .doubts(try Doubts(decoding: &reader))
         case .keyValuesRequest: self = .keyValuesRequest(try KeyValuesRequest(decoding: &reader))
         case .keyValues: self = .keyValues(try KeyValues(decoding: &reader))
+        case .marks: self = .marks(try Marks(decoding: &reader))
         }
     }
 }

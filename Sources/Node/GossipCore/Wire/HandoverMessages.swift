@@ -9,7 +9,7 @@ import Basics
 /// | rest | `ReplicaRecord` |
 /// | text, 1 to 64 | only when learned: the node that told it to the sender |
 /// | varint | only when silent: for how long, in milliseconds, rounded up |
-/// | varint, 8 each | only with ordered topics: their hashes in ascending order, 0 to 1,024 |
+/// | varint, 8 each | only with ordered topics: their hashes, 0 to 1,024 |
 ///
 /// Of a learned one both ages are the oldest that the last sign of life can be. They are no evidence.
 package struct HandoverEntry: Hashable, Sendable {
@@ -21,6 +21,7 @@ package struct HandoverEntry: Hashable, Sendable {
     package var origin: String?
 
     fileprivate static let (wipedFlag, silentFlag, orderedFlag): (UInt8, UInt8, UInt8) = (0x20, 0x40, 0x80)
+    fileprivate static let orderedLimit = 1_024
 
     /// Puts the parts together.
     package init(item: UInt64, record: ReplicaRecord, origin: String? = nil) {
@@ -31,7 +32,7 @@ package struct HandoverEntry: Hashable, Sendable {
 
     /// Bytes on the wire, exactly.
     package var encodedSize: Int {
-        let ordered = record.orderedTopics.map { WireSize.varint(UInt64($0.hashes.count)) + 8 * $0.hashes.count } ?? 0
+        let ordered = record.orderedTopics.map { WireSize.varint(UInt64($0.count)) + 8 * $0.count } ?? 0
         let optional = (origin.map(WireSize.text) ?? 0) + (record.silence.map(WireSize.span) ?? 0)
         return 9 + record.encodedSize + optional + ordered
     }
@@ -131,7 +132,7 @@ extension HandoverEntry: WireCodable {
         if let origin { output.append(text: origin, atMost: WireLimits.nodeBytes, "origin") }
         if let silence = record.silence { output.append(span: silence) }
         if let topics = record.orderedTopics {
-            output.append(words: topics.hashes, atMost: OrderedTopics.limit, "ordered topics")
+            output.append(words: topics, atMost: Self.orderedLimit, "ordered topics")
         }
     }
 
@@ -144,9 +145,7 @@ extension HandoverEntry: WireCodable {
         if flags & 2 != 0 { origin = try reader.readText(atMost: WireLimits.nodeBytes, atLeast: 1, "origin") }
         if flags & Self.silentFlag != 0 { record.silence = try reader.readSpan("silence") }
         guard flags & Self.orderedFlag != 0 else { return }
-        let hashes = try reader.readWords(atMost: OrderedTopics.limit, "ordered topics")
-        record.orderedTopics = OrderedTopics(hashes: hashes)
-        guard record.orderedTopics?.hashes == hashes else { throw GossipFormatError(.value, "ordered topics") }
+        record.orderedTopics = try reader.readWords(atMost: Self.orderedLimit, "ordered topics")
     }
 }
 

@@ -67,7 +67,7 @@ extension GossipMessage {
         package var clock: Instant
         /// Since the process started; whole milliseconds.
         package var uptime: Duration
-        /// The frame versions that the node reads. A peer may demand both 1 and `GossipFrame.newestVersion` among them.
+        /// The frame versions that the node reads. A peer may demand both 1 and `GossipFrame.oldestVersion` among them.
         package var protocols: ClosedRange<UInt8>
         /// What the node may do.
         package var mode: GossipMode

@@ -32,18 +32,19 @@ package struct ReplicaRecord: Hashable, Sendable {
         get { extras.probeTarget }
         set { extras.probeTarget = newValue }
     }
-    /// For how long it has been asked in vain. Only a handover carries this and `orderedTopics`.
+    /// For how long it has been asked in vain. Only a handover carries it.
     package var silence: Duration? {
         get { extras.silence }
         set { extras.silence = newValue }
     }
-    var orderedTopics: OrderedTopics? {
+    /// Hashes of topic names, which only protocol version 7 sends. They are not used.
+    var orderedTopics: [UInt64]? {
         get { extras.orderedTopics }
         set { extras.orderedTopics = newValue }
     }
 
     private struct Extras: Hashable {
-        var probeTarget: ProbeEndpoint?, silence: Duration?, orderedTopics: OrderedTopics?
+        var probeTarget: ProbeEndpoint?, silence: Duration?, orderedTopics: [UInt64]?
     }
 
     /// At most one. An array takes 8 bytes in place, which keeps the memory bound of `GossipMessage.decode`.

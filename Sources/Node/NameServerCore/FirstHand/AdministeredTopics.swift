@@ -56,10 +56,11 @@ extension FirstHandTracking {
             let entry = tables.live[contributor]
             let isReadOnly = entry.registered.brokerID != 0 && entry.registered.actingMaster == true
             for (topic, value) in zip(entry.topics.ids, entry.topics.image?.values ?? []) {
-                guard let present = tables.topics.entry(of: group, in: topic) else {
+                guard var present = tables.topics.entry(of: group, in: topic) else {
                     body(topic, .deleted, nil)
                     continue
                 }
+                present.settings.isDropped = false
                 let registered = QueueEntry(
                     group: group, readQueues: value.readQueues, writeQueues: value.writeQueues,
                     permission: isReadOnly ? value.permission & ~PermissionBits.write : value.permission,
@@ -73,7 +74,7 @@ extension FirstHandTracking {
     }
 
     /// The topics that 217 has added to the group, and that its broker has not registered.
-    private func unregisteredAdditions(to group: GroupID, _ tables: borrowing RouteTables) -> Set<TopicID> {
+    func unregisteredAdditions(to group: GroupID, _ tables: borrowing RouteTables) -> Set<TopicID> {
         guard let added = administered[group]?.added, !added.isEmpty else { return [] }
         return added.subtracting(tables.topicSource(of: group).map { tables.live[$0].topics.ids } ?? [])
     }
@@ -144,29 +145,6 @@ extension FirstHandTracking {
                 ImageTopic(
                     readQueues: entry.readQueues, writeQueues: entry.writeQueues, permission: entry.permission,
                     systemFlag: entry.systemFlag))
-        }
-    }
-
-    func encodeWholeImage(of live: LiveID, _ tables: borrowing RouteTables, into encoder: inout ImageEncoder) {
-        guard let image = tables.live[live].topics.image else { return encoder.beginReplica(topics: 0) }
-        var changed: [TopicID: ImageTopic] = [:]
-        var deleted: Set<TopicID> = []
-        var added: [(id: TopicID, topic: ImageTopic)] = []
-        forEachChangedTopic(of: live, tables) { id, registered, served in
-            guard let served else {
-                deleted.insert(id)
-                return
-            }
-            if registered == nil { added.append((id, served)) } else { changed[id] = served }
-        }
-        encoder.beginReplica(topics: image.values.count - deleted.count + added.count)
-        tables.live[live].topics.forEachInImage { id, value in
-            if deleted.contains(id) { return }
-            encoder.add(changed[id] ?? value, number: id.number, name: tables.names.topics.bytes(of: id))
-        }
-        for (id, mapping) in image.mappings where !deleted.contains(id) { encoder.add(mapping, number: id.number) }
-        for (id, topic) in added {
-            encoder.add(topic, number: id.number, name: tables.names.topics.bytes(of: id))
         }
     }
 }

@@ -7,7 +7,7 @@
 // | per replica: varint | topics |
 // | each: varint | which name, counted from 0 |
 // | 4 zigzag varints | readQueueNums, writeQueueNums, perm, topicSysFlag |
-// | byte | order, 0 or 1 |
+// | byte | order, 0 or 1; from protocol version 8 on plus `TopicMarks` |
 // | only with static topics: varint | mappings, ordered by replica and name |
 // | each: 3 varints, bytes | which replica, which name, length, JSON |
 //
@@ -107,7 +107,7 @@ extension ImageTopic {
         output.append(zigzag: Int64(writeQueues))
         output.append(zigzag: Int64(permission))
         output.append(zigzag: Int64(systemFlag))
-        output.append(isOrdered ? 1 : 0)
+        output.append(marks.bits | (isOrdered ? 1 : 0))
     }
 
     /// Bytes that the values take, without the name's place.
@@ -223,8 +223,10 @@ private struct ImageReader {
             readQueues: try readNumber(), writeQueues: try readNumber(), permission: try readNumber(),
             systemFlag: try readNumber())
         guard let order = reader.readInteger(UInt8.self) else { throw ended("order") }
-        guard order <= 1 else { throw ImageFormatError(code: .number, context: "order \(order)") }
-        topic.isOrdered = order == 1
+        guard let marks = TopicMarks(bits: order & ~1) else {
+            throw ImageFormatError(code: .number, context: "order \(order)")
+        }
+        (topic.isOrdered, topic.marks) = (order & 1 == 1, marks)
         return topic
     }
 

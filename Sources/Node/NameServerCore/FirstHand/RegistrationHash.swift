@@ -16,6 +16,7 @@ package struct ImageTopic: Hashable, Sendable {
     package var systemFlag: Int32
     /// `order`.
     package var isOrdered: Bool
+    package var marks = TopicMarks()
 
     /// Puts the values together.
     package init(
@@ -28,8 +29,10 @@ package struct ImageTopic: Hashable, Sendable {
         self.isOrdered = isOrdered
     }
 
-    /// The keyed hash of the topic: of its name, a zero byte, the four numbers big-endian and the order as 0 or 1.
+    /// The keyed hash of the topic: of its name, a zero byte, the four numbers big-endian and the order as 0 or 1. It is 0
+    /// for a topic that the registration does not have.
     package func hash(name: UnsafeRawBufferPointer, under hash: KeyedHash) -> UInt64 {
+        if marks.isExtra { return 0 }
         let length = name.count + Self.hashedBytes
         return withUnsafeTemporaryAllocation(byteCount: length, alignment: 8) { scratch in
             scratch.copyMemory(from: name)

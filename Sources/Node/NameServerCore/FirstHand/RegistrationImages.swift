@@ -52,7 +52,7 @@ package struct RegistrationImages: Hashable, Sendable {
     /// How many replicas there are.
     package var count: Int { ends.count }
 
-    /// How many topics a replica registered.
+    /// How many topics a replica's image has, extra ones too.
     package func topicCount(of replica: Int) -> Int { range(of: replica).count }
 
     /// Calls back with each topic of a replica, in the order in which they came; names are valid UTF-8.

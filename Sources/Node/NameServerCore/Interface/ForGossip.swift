@@ -24,14 +24,20 @@ extension NameServer {
 
     /// Appends the registration images of the replicas, in this order, as one run (ImageCoding.swift). One without a
     /// first-hand entry has an empty image.
-    package func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
-        registry.encodeImages(of: replicas, into: &output)
+    package func encodeImages(of replicas: [ReplicaToken], withMarks: Bool = false, into output: inout ByteWriter) {
+        registry.encodeImages(of: replicas, withMarks: withMarks, into: &output)
     }
+
+    /// A digest of the topics that the replica's group has beyond its registration; 0 without any.
+    package func marksDigest(of replica: ReplicaToken) -> UInt64 { registry.marksDigest(of: replica) }
 
     /// Starts to keep registration images and to append `.firstHand` directives. Call it once, before the first request.
     ///
-    /// - Parameter hash: the cluster's keyed hash, for the registration hashes.
-    package mutating func trackFirstHand(hash: KeyedHash) {
+    /// - Parameters:
+    ///   - hash: the cluster's keyed hash, for the registration hashes.
+    ///   - heartbeat: the brokers' usual time between two registrations.
+    package mutating func trackFirstHand(hash: KeyedHash, heartbeat: Duration = .seconds(30)) {
+        registry.proofDuration = heartbeat / 2
         registry.trackFirstHand(hash: hash)
         keyValues.keepDigest(hash)
     }
@@ -73,8 +79,8 @@ extension NameServer {
     /// The first replica that is served whose number is at least `number`; nil when there is none. Needs tracking.
     ///
     /// Excluded replicas are included, unless they are known to be dead.
-    package func served(from number: UInt64) -> ServedRegistration? {
-        guard var served = registry.served(from: number) else { return nil }
+    package func served(from number: UInt64, withMarks: Bool = false) -> ServedRegistration? {
+        guard var served = registry.served(from: number, withMarks: withMarks) else { return nil }
         served.isUnderWay = registrations.entering.map { UInt64($0.number) } == served.number
         // Only the image of the replica that supplies the topics shows a wipe.
         let broker = served.summary.identity
@@ -86,15 +92,15 @@ extension NameServer {
 
     /// Appends the images of the replicas with these numbers, in this order, as one run (ImageCoding.swift). A replica that is no
     /// longer served has an empty image.
-    package func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
-        registry.encodeServedImages(of: numbers, into: &output)
+    package func encodeServedImages(of numbers: [UInt64], withMarks: Bool = false, into output: inout ByteWriter) {
+        registry.encodeServedImages(of: numbers, withMarks: withMarks, into: &output)
     }
 
-    /// Serves replicas that are known only from a peer, each until its `usableUntil` (gossip.md 2.8).
-    ///
-    /// An entry that the gossip layer lists as outdated is replaced. Otherwise a first-hand entry stays, and among learned ones
-    /// the higher stateVersion wins, then the later `usableUntil`, then the existing entry. A replica that is learned again
-    /// replaces its own entry. Call `trackFirstHand` first: it sets the key of the images' hashes.
+    /// Whether the entries that have the candidate's broker id or address would yield to it (SlotHolders.swift).
+    package func hasPlace(for candidate: LearnedReplica) -> Bool { registry.obstacle(inPlaceOf: candidate) == nil }
+
+    /// Admits or refuses the replicas that gossip offers (gossip.md 2.8). Call `trackFirstHand` first: it sets the key of the
+    /// images' hashes.
     ///
     /// - Parameters:
     ///   - images: one run (ImageCoding.swift) for all replicas, in order. If it is damaged, none is learned.
@@ -107,24 +113,12 @@ extension NameServer {
         registry.learn(replicas, images: bytes, now: now, wallTime: wallTime, directives: &directives)
     }
 
-    /// Sets until when a learned replica is served, which may be earlier than before. Does nothing if it is not learned.
-    package mutating func extendLearned(_ replica: ReplicaIdentity, usableUntil: Instant, isProvisional: Bool) {
-        registry.extendLearned(replica, usableUntil: usableUntil, isProvisional: isProvisional)
-    }
-
-    /// Serves the learned replica no longer. Nothing happens to one that is not learned.
-    ///
-    /// - Parameter cause: for the log, as in "learned from ns-2, is no longer served: <cause>".
-    package mutating func forgetLearned(
-        _ replica: ReplicaIdentity, cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
-    ) { registry.forgetLearned(replica, cause: cause, now: now, wallTime: wallTime, directives: &directives) }
-
-    /// Removes all learned replicas, and logs one event for them.
-    ///
-    /// - Parameter cause: for people, as in "3 learned brokers no longer served: <cause>".
-    package mutating func forgetAllLearned(
-        cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
-    ) { registry.forgetAllLearned(cause: cause, now: now, wallTime: wallTime, directives: &directives) }
+    /// Takes the state that gossip's evidence gives a learned replica. Its lease may end earlier than before. Does nothing if it
+    /// is not learned.
+    package mutating func setState(
+        _ state: LearnedState, ofLearned replica: ReplicaIdentity, now: Instant, wallTime: WallTime,
+        directives: inout [Directive]
+    ) { registry.setState(state, ofLearned: replica, Arrival(now: now, wallTime: wallTime), &directives) }
 
     /// All learned replicas, in an order that depends only on the history of this node.
     package var learned: [LearnedReplica] { registry.learned }

@@ -5,6 +5,9 @@ import FailureDetector
 import Remoting
 
 extension NameServer {
+    /// The shell has refused a registration that came over this connection.
+    package mutating func registrationRefused(on connection: UInt64) { registry.interruptProofs(on: connection) }
+
     /// Hands an event to the failure detector, and applies what it decides.
     package mutating func detect(
         _ event: DetectorEvent, now: Instant, wallTime: WallTime, directives: inout [Directive]

@@ -11,8 +11,8 @@ struct GroupWatch {
         var groups: Set<String> = []
         /// The names of groups and clusters that have come or gone. Brokers create topics with these names.
         var names: Set<String> = []
-        /// The topics that a master has stopped registering, or registers again.
-        var topics: [TopicID] = []
+        /// The positions of the topics that a master has stopped registering, or registers again.
+        var topics: [Int] = []
     }
 
     /// What the rule reads of a group that the tables have.
@@ -31,7 +31,7 @@ struct GroupWatch {
         var stamp: BrokerRegistry.GroupStamp
         var facts: Facts
         var works: Bool
-        var unregistered: Set<TopicID>
+        var unregistered: TopicSet
         /// Nil while it is outdated.
         var sum: QueueSum?
         /// The last look that found the group.
@@ -102,7 +102,7 @@ struct GroupWatch {
         }
         let (old, unregistered) = (watched[index], group.unregisteredTopics(node.registry))
         if old?.facts != facts || old?.works != works { changes.groups.insert(name) }
-        changes.topics += unregistered.symmetricDifference(old?.unregistered ?? [])
+        changes.topics += unregistered.positions(differingFrom: old?.unregistered ?? TopicSet())
         watched[index] = Watched(name: name, stamp: stamp, facts: facts, works: works, unregistered: unregistered)
         areDigestsCurrent = false
     }

@@ -139,7 +139,7 @@ struct TopicScan {
             ].joined()
             for name in names.filter({ !node.hasRoute($0) }).sorted() { queue.add(name) }
         }
-        for topic in changes.topics.sorted() { queue.add(2 * topic.index) }
+        for position in changes.topics.sorted() { queue.add(position) }
         let changed = changes.groups.union(exchange(&ordered, with: []))
         for name in changed.sorted() {
             if let group = name.withBytes({ node.registry.knownGroup(named: $0) }) {

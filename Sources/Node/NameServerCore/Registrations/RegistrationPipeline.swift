@@ -40,6 +40,7 @@ struct RegistrationPipeline: ~Copyable {
     ) throws(RequestError) -> Handled {
         let crc32 = Checksum.crc32(body)
         if let expected = header.int32("bodyCrc32"), expected != 0, expected != Checksum.masked(crc32) {
+            registry.interruptProofs(on: arrival.connection)
             throw RequestError("crc32 not match", hasFields: true)
         }
         if let live = registry.registeredAlike(header),
@@ -52,6 +53,7 @@ struct RegistrationPipeline: ~Copyable {
         do throws(MissingField) {
             request = try RegistrationRequest(header)
         } catch {
+            registry.interruptProofs(on: arrival.connection)
             throw RequestError(error.remark)
         }
         let fingerprint = BodyFingerprint(body, crc32: crc32)
@@ -100,6 +102,7 @@ struct RegistrationPipeline: ~Copyable {
     ) -> RegistrationOutcome {
         switch decoded {
         case .failure(let error):
+            registry.interruptProof(of: request.identity)
             let remark =
                 "org.apache.rocketmq.remoting.exception.RemotingCommandException: "
                 + "Failed to decode RegisterBrokerBody, \(error)"

@@ -44,18 +44,13 @@ struct IncomingRegistration {
     }
 
     func judge(
-        _ body: RegistrationBody, _ standing: RegistrationStanding, _ tables: borrowing RouteTables,
-        _ limits: NameServerLimits, topicsToCome: Int, removesUnnamed: Bool
+        _ body: RegistrationBody, _ standing: RegistrationStanding, outrankedBy rival: SlotHolder?,
+        _ tables: borrowing RouteTables, _ limits: NameServerLimits, topicsToCome: Int, removesUnnamed: Bool
     ) -> RegistrationVerdict {
         if let limit = exceededLimit(body, standing, tables, limits, topicsToCome: topicsToCome) {
             return .refused(limit)
         }
-        if let holder = standing.holder, holder != names.address,
-            let rival = tables.live(of: ReplicaKey(cluster: names.cluster, group: names.group, address: holder)),
-            tables.live[rival].applied.dataVersion.stateVersion > body.dataVersion.stateVersion
-        {
-            return .outranked(by: tables.live[rival].addressText)
-        }
+        if let rival { return .outranked(by: rival) }
         // A registration of one topic is an increment and must not create a replica (step 7). Apache's NameServer leaves a group
         // without addresses behind; here nothing has changed yet.
         // It also refuses the increment of a broker that only this node has kept, where accepting would remove all other topics.
@@ -136,7 +131,7 @@ struct RegistrationStanding {
 enum RegistrationVerdict {
     case accepted
     /// Another address holds the id with a newer stateVersion: answered with success, not registered (step 6).
-    case outranked(by: String)
+    case outranked(by: SlotHolder)
     case refused(String)
 }
 

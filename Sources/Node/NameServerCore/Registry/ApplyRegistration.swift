@@ -31,8 +31,11 @@ extension BrokerRegistry {
         if detector.policy == .apache
             || !registration.isOvertaken(body, standing, tables) && !hasLearnedLater(than: registration, body)
         {
+            let isInPlace = standing.holder == registration.names.address
+            let rival =
+                isInPlace ? nil : holder(outranking: request.identity, stateVersion: body.dataVersion.stateVersion)
             switch registration.judge(
-                body, standing, tables, limits, topicsToCome: topicsToCome,
+                body, standing, outrankedBy: rival, tables, limits, topicsToCome: topicsToCome,
                 removesUnnamed: properties.deleteTopicWithBrokerRegistration)
             {
             case .refused(let remark): result = .refused(remark: remark)
@@ -44,6 +47,7 @@ extension BrokerRegistry {
             }
         }
         tables.release(registration.names)
+        interruptProof(of: request.identity)
         return result
     }
 
@@ -78,8 +82,7 @@ extension BrokerRegistry {
         let request = registration.request
         let names = registration.names
         if standing.holder != names.address { willTakePlace(request.identity) }
-        giveWay(to: request.identity, registration.arrival, &directives)
-        let change = tables.takeSlot(for: registration)
+        let change = takeSlot(for: registration, &directives)
         var difference = RegistrationDifference(registration, change, standing.live, tables)
         let (slot, former) = (registration.slot, change.formerSlot)
         let live = standing.live ?? tables.addEntry(names)
@@ -92,6 +95,7 @@ extension BrokerRegistry {
         if !isNewVersion { step.pieces = registration.registeredPieces(of: live, tables) }
         step.formerRegistration = tables.live[live].times.registeredAt
         let formerConnection = tables.live[live].connections.current
+        if isNewVersion || registration.arrival.connection != formerConnection { tables.setProof(.none, of: live) }
         tables.beginRegistration(step, limits)
         if standing.live == nil { watch(.firstHand(live), as: request.identity, registration.arrival, &directives) }
         let (timeout, tolerance) = (
@@ -131,6 +135,11 @@ extension BrokerRegistry {
         updateOrder(after: step)
         tables.completeRegistration(step, limits)
         endGivingWay(step)
+        // The registration of a lapsed broker comes from the tables.
+        if registration.fingerprint != nil {
+            let isRepetition = tables.live[step.live].topics.hasNamedSameTopics
+            advanceProof(of: step.live, isRepetition: isRepetition, now: registration.arrival.now)
+        }
         // With this property, an increment removes the other topics from the tables, although the broker still has them.
         if standing.contributesTopics, !properties.deleteTopicWithBrokerRegistration || body.topicCount != 1 {
             tables.removeDeletedTopics(of: step.live)
@@ -178,11 +187,12 @@ extension BrokerRegistry {
 
     /// Rejects a registration because the replica that has its broker id has a newer stateVersion.
     private mutating func turnDown(
-        _ registration: IncomingRegistration, _ standing: RegistrationStanding, holder: String,
+        _ registration: IncomingRegistration, _ standing: RegistrationStanding, holder: SlotHolder,
         _ directives: inout [Directive]
     ) {
         let (request, arrival) = (registration.request, registration.arrival)
-        tables.yieldSlot(for: registration)
+        if !holder.broker.isLearned { tables.yieldSlot(for: registration) }
+        let holder = holder.identity.address
         let cause = "\(holder) has the same broker id and a newer stateVersion"
         contested.turnDown(request, arrival, limits)
         settleContests(arrival, &directives)

@@ -16,6 +16,8 @@ struct BrokerRegistry: ~Copyable {
     var firstHand: FirstHandTracking?
     /// Decides which brokers are in the routes, and when they leave the tables.
     var detector: FailureDetector
+    /// For how long a master must repeat a registration to prove its table: half a heartbeat period. See `TableProof`.
+    var proofDuration = Duration.seconds(15)
     var contested = ContestedPlaces()
     /// The groups in which an address has changed its broker id, as it does at an election.
     var groupsWithChangedIDs: Set<String> = []

@@ -192,7 +192,8 @@ extension BrokerRegistry {
             let places = learnedTable[id].places
             return !places.isEmpty
                 && places.allSatisfy {
-                    learnedTable.topics[$0.topic.index][Int($0.position)].permission & PermissionBits.write == 0
+                    learnedTable[$0].topic.marks.presence != .assumed
+                        || learnedTable[$0].permission & PermissionBits.write == 0
                 }
         }
         guard let id = group.firstHand, tables.groups[id].topicCount > 0 else { return false }

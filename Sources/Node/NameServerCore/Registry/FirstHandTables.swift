@@ -2,7 +2,7 @@ import Basics
 import FailureDetector
 import Remoting
 
-// What the gossip layer reads from the registry. Images contain only first-hand topics that their broker still registers.
+// What the gossip layer reads from the registry.
 
 extension BrokerRegistry {
     /// Every first-hand entry, by number.
@@ -51,7 +51,7 @@ extension BrokerRegistry {
             residueCount: firstHand?.residueCount(of: live, tables) ?? 0)
     }
 
-    /// An upper bound of the bytes that `encodeImages` writes for this replica. The sum is a bound for several replicas.
+    /// An upper bound of the bytes that `encodeImages` writes for this replica without marks. The sum is a bound for several replicas.
     func imageSize(of replica: ReplicaToken) -> Int {
         guard let live = tables.live.inUse(replica), firstHand != nil else { return 0 }
         guard let image = tables.live[live].topics.image else { return RegistrationImage.countBytes }
@@ -59,19 +59,9 @@ extension BrokerRegistry {
     }
 
     /// Appends the registration images of the replicas, in this order, as one run (ImageCoding.swift).
-    func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
+    func encodeImages(of replicas: [ReplicaToken], withMarks: Bool, into output: inout ByteWriter) {
         var encoder = ImageEncoder()
-        for replica in replicas {
-            guard let live = tables.live.inUse(replica), let image = tables.live[live].topics.image else {
-                encoder.beginReplica(topics: 0)
-                continue
-            }
-            encoder.beginReplica(topics: image.values.count)
-            tables.live[live].topics.forEachInImage { id, value in
-                encoder.add(value, number: id.number, name: tables.names.topics.bytes(of: id))
-            }
-            for (topic, mapping) in image.mappings { encoder.add(mapping, number: topic.number) }
-        }
+        for replica in replicas { encodeImage(of: replica, withChanges: false, withMarks: withMarks, into: &encoder) }
         encoder.finish(into: &output)
     }
 

@@ -46,6 +46,7 @@ extension BrokerRegistry {
         if tables.live[id].connections.current != arrival.connection { moved(id, arrival, &directives) }
         heartbeatReceived(id, arrival, &directives)
         tables.registrationRepeated(id, at: arrival.now)
+        if !tables.live[id].proof.isSettled { advanceProof(of: id, isRepetition: true, now: arrival.now) }
         return true
     }
 
@@ -70,6 +71,7 @@ extension BrokerRegistry {
         counters.partlyReadBodies += 1
         heartbeatReceived(id, arrival, &directives)
         tables.versionRegistered(id, body, fingerprint, arrival)
+        advanceProof(of: id, isRepetition: false, now: arrival.now)
         firstHand?.report(id, tables, &directives)
         return true
     }
@@ -77,6 +79,7 @@ extension BrokerRegistry {
     /// Binds the entry to the new connection over which a heartbeat has come.
     private mutating func moved(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
         tables.bind(id, to: arrival.connection)
+        tables.setProof(.none, of: id)
         reportConnection(of: id, &directives)
         let broker = tables.identity(of: id)
         events.note(

@@ -1,6 +1,6 @@
 // Reads the first-hand and the learned table as one (gossip.md 2.8).
 //
-//     replicas   `learn` and `giveWay` never leave two replicas in one slot, so the two lists of slots are simply joined.
+//     replicas   `learn` and `takeSlot` never leave two replicas in one slot, so the two lists of slots are simply joined.
 //                A learned entry whose replica has just registered here adds only topics (GivingWay.swift).
 //     group      Its cluster, acting master flag and zone are the first-hand group's, or else those of the learned replica
 //                with the smallest id.
@@ -130,7 +130,7 @@ extension BrokerRegistry {
         return tables.groups[firstHand].slot(0) == nil && learnedTable.groups[learned.index].slot(0) != nil
     }
 
-    private func firstHandEntry(of group: ShownGroup, in topic: ShownTopic) -> QueueEntry? {
+    func firstHandEntry(of group: ShownGroup, in topic: ShownTopic) -> QueueEntry? {
         guard let group = group.firstHand, let topic = topic.firstHand else { return nil }
         return tables.topics.entry(of: group, in: topic)
     }
@@ -198,29 +198,6 @@ extension BrokerRegistry {
             queues.append((shownTopic(topic), settings))
         }
         return queues
-    }
-
-    /// The group's topics that its master does not register. A topic stays in the tables as long as its group does.
-    func unregisteredTopics(of group: ShownGroup) -> Set<TopicID> {
-        guard let id = group.firstHand, let master = served(group).master?.broker else { return [] }
-        let registered: ArraySlice<TopicID>
-        if master.isLearned {
-            registered = learnedTable[master.entry].places.compactMap { shownTopic($0.topic).firstHand }[...]
-        } else {
-            let entry = tables.live[master.entry]
-            let count = tables.groups[id].topicCount
-            guard entry.applied.underWay == 0, let known = entry.topics.registered else { return [] }
-            if tables.isUntouched(since: master.entry),
-                entry.topics.current.count == count || known.count == count && !entry.topics.mayHaveDeleted
-            {
-                return []
-            }
-            registered = known
-        }
-        var isRegistered = [Bool](repeating: false, count: tables.names.topics.bound)
-        for topic in registered { isRegistered[topic.index] = true }
-        return Set(tables.groups[id].topics.filter { !isRegistered[$0.index] })
-            .subtracting(tables.groups[id].addedTopics)
     }
 
     /// What static topics map to, by broker name, unless their broker is excluded; nil for none.
@@ -292,8 +269,8 @@ extension BrokerRegistry {
         return name.baseAddress == nil ? nil : name
     }
 
-    /// Whether a broker may have registered the topic as ordered or FIFO. Only a handover carries the message type, so this is
-    /// true for a topic that is only learned in another way.
+    /// Whether a broker may have registered the topic as ordered or FIFO. That is assumed for a topic that is known only
+    /// from an image without marks.
     func mayBeOrdered(_ topic: ShownTopic) -> Bool {
         var isRegistered = false
         if let id = topic.firstHand, tables.topics.exists(id) {
@@ -302,8 +279,8 @@ extension BrokerRegistry {
         }
         guard let id = topic.learned else { return !isRegistered }
         for queue in learnedTable.topics[id.index] {
-            let ordered = learnedTable.entries[queue.replica.index]?.replica.orderedTopics
-            if ordered?.contains(name(of: topic)) ?? !isRegistered { return true }
+            let ordering = queue.topic.marks.ordering
+            if ordering == .ordered || ordering == .unknown && !isRegistered { return true }
         }
         return false
     }

@@ -126,16 +126,16 @@ extension BrokerRegistry {
 
     /// A learned master that registers here under the same DataVersion keeps the permissions that an operator has set, as it would
     /// if this node had not restarted. The handed-over permissions also show the order.
-    mutating func inheritPermissions(of id: LearnedID, by step: RegistrationUnderWay) {
-        let (group, identity) = (step.registration.names.group, learnedTable[id].identity)
+    mutating func inheritPermissions(of id: LearnedID, by live: LiveID) {
+        let (group, identity) = (tables.live[live].key.group, learnedTable[id].identity)
         var order = tables.orders[identity.name] ?? PermissionOrder(grants: true)
         // A DataVersion can go back when a broker restarts, so an equal one alone does not show an order.
         guard !learnedTable[id].replica.isAsRegistered || order.learned[identity] != nil && order.change != nil,
-            learnedTable[id].replica.summary.version == RegistrationVersion(step.body.dataVersion)
+            learnedTable[id].replica.summary.version == RegistrationVersion(tables.live[live].applied.dataVersion)
         else { return }
         var inherited: Set<TopicID> = []
         for place in learnedTable[id].places {
-            let queue = learnedTable.topics[place.topic.index][Int(place.position)]
+            let queue = learnedTable[place]
             guard let topic = tables.names.topics.lookup(learnedTable.topicNames.bytes(of: place.topic)),
                 var entry = tables.topics.entry(of: group, in: topic), entry.permission != queue.permission,
                 (entry.readQueues, entry.writeQueues) == (queue.topic.readQueues, queue.topic.writeQueues)

@@ -23,7 +23,7 @@ final class ClientGroup {
     /// The usual BrokerData in each dialect; empty until it is needed.
     private var encoded: (standard: [UInt8], legacy: [UInt8]) = ([], [])
     /// `BrokerRegistry.unregisteredTopics` and the group's stamp at that time.
-    private var unregistered: (topics: Set<TopicID>, asOf: BrokerRegistry.GroupStamp?) = ([], nil)
+    private var unregistered: (topics: TopicSet, asOf: BrokerRegistry.GroupStamp?) = (TopicSet(), nil)
     private let shown: ShownGroup
 
     /// - Parameter view: nil for the main port.
@@ -57,11 +57,11 @@ final class ClientGroup {
     /// Whether the group has the topic although its master does not register it.
     func isUnregistered(_ topic: ShownTopic, _ registry: borrowing BrokerRegistry) -> Bool {
         let topics = unregisteredTopics(registry)
-        return !topics.isEmpty && topic.firstHand.map(topics.contains) == true
+        return !topics.isEmpty && topics.contains(topic)
     }
 
     /// All such topics. The group must not have changed since `readAt`.
-    func unregisteredTopics(_ registry: borrowing BrokerRegistry) -> Set<TopicID> {
+    func unregisteredTopics(_ registry: borrowing BrokerRegistry) -> TopicSet {
         let stamp = registry.stamp(of: shown)
         if unregistered.asOf != stamp { unregistered = (registry.unregisteredTopics(of: shown), stamp) }
         return unregistered.topics

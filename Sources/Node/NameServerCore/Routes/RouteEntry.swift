@@ -18,7 +18,7 @@ struct RouteEntry {
     var isAwaited = false
     /// Whether the automatic drain applies, or the master is listed although it is excluded.
     var isSilent = false
-    /// Whether it keeps the write bit although it is drained.
+    /// Whether it keeps the write bit although it is drained, or its master has dropped the topic.
     var ignoresDrain = false
 
     var hasMaster: Bool { group.hasMaster && (showsExcluded || !group.isMasterExcluded) }
@@ -33,7 +33,7 @@ struct RouteEntry {
 
     /// The permission that clients get.
     var permission: Int32 {
-        let isDrained = (mark != nil || isSilent) && !ignoresDrain
+        let isDrained = (mark != nil || isSilent || queues.isDropped) && !ignoresDrain
         return isDrained ? undrainedPermission & ~PermissionBits.write : undrainedPermission
     }
 
@@ -55,9 +55,11 @@ struct RouteEntry {
         return entry
     }
 
-    /// The guard restores the lowest rank: a living master before a silent one before an excluded one, and among these one that
-    /// no operator has drained.
-    var fallbackRank: Int { (group.isMasterExcluded ? 4 : isSilent ? 2 : 0) + (mark == nil ? 0 : 1) }
+    /// The guard restores the lowest rank: a living master before a silent one before an excluded one. Among these, one that has
+    /// the topic comes first, and then one that no operator has drained.
+    var fallbackRank: Int {
+        (group.isMasterExcluded ? 8 : isSilent ? 4 : 0) + (queues.isDropped ? 2 : 0) + (mark == nil ? 0 : 1)
+    }
 
     /// Whether the smallest slave is shown under id 0.
     var promotesSlave: Bool { hasActingMaster(permission) }

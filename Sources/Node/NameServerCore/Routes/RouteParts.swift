@@ -104,17 +104,22 @@ final class RouteParts {
                 choice.isCurrent = false
                 return
             }
-            parts[queue.group.index].queues = queue.settings
+            var queues = queue.settings
+            if queues.isDropped {
+                queues.permission &= ~PermissionBits.write
+                choice.isHeldBack = true
+            }
+            parts[queue.group.index].queues = queues
             let part = parts[queue.group.index]
             let word = part.rank >> 6
             if !part.bytes.isEmpty { chosen[word] |= 1 &<< UInt64(truncatingIfNeeded: part.rank) }
             (choice.firstWord, choice.lastWord) = (min(choice.firstWord, word), max(choice.lastWord, word))
-            let hasWriteBit = queue.settings.permission & part.permissions & PermissionBits.write != 0
+            let hasWriteBit = queues.permission & part.permissions & PermissionBits.write != 0
             if part.hasFilterServers || part.promotesSlave && hasWriteBit { choice.isUnusual = true }
             if part.isAutoDrained { choice.isAutoDrained = true }
             if !part.hasMaster { choice.lacksMaster = true }
             if part.isHeldBack { choice.isHeldBack = true }
-            if part.takesSends, queue.settings.isWritable { choice.takesSends = true }
+            if part.takesSends, queues.isWritable { choice.takesSends = true }
         }
         return choice
     }

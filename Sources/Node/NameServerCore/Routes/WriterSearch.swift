@@ -12,7 +12,7 @@ struct WriterSearch {
 
     /// Whether the group has a master that answers, and that the audience may send to.
     mutating func takesSends(_ queue: ShownQueue, _ node: borrowing NameServer) -> Bool {
-        guard queue.settings.isWritable else { return false }
+        guard queue.settings.isWritable, !queue.settings.isDropped else { return false }
         let index = queue.group.index
         while isOpen.count <= index { isOpen.append(nil) }
         if let known = isOpen[index] { return known }

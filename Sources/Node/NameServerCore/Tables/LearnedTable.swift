@@ -9,14 +9,27 @@
 // stores the queue's index in its topic, so that a replica is removed without a search.
 
 import Basics
+import FailureDetector
 import Remoting
 
 enum LearnedTopicKind {}
 enum LearnedGroupKind {}
 typealias LearnedTopicID = NameID<LearnedTopicKind>
 typealias LearnedGroupID = NameID<LearnedGroupKind>
-/// The number of a learned replica. It has the type of a live entry's number, so that `ExpiryQueue` works for both.
-typealias LearnedID = LiveID
+
+/// The number of a learned entry; reused after the entry is removed.
+struct LearnedID: Hashable {
+    let number: UInt32
+
+    var index: Int { Int(number) }
+}
+
+extension BrokerID {
+    static func learned(_ id: LearnedID) -> BrokerID { .learned(ReplicaToken(number: id.number)) }
+
+    /// Nil for a first-hand broker.
+    var learnedID: LearnedID? { isLearned ? LearnedID(number: entry.number) : nil }
+}
 
 /// One learned replica's queues of one topic, in 28 bytes. The values are as registered, so that a peer can copy them.
 struct LearnedQueue {
@@ -33,7 +46,7 @@ struct LearnedQueue {
     var settings: QueueSettings {
         QueueSettings(
             readQueues: topic.readQueues, writeQueues: topic.writeQueues, permission: permission,
-            systemFlag: topic.systemFlag)
+            systemFlag: topic.systemFlag, isDropped: topic.marks.presence == .dropped)
     }
 }
 
@@ -57,10 +70,9 @@ struct LearnedEntry {
     var deletions: [String: Instant] = [:]
     /// An upper bound of the size of its encoded image.
     var imageBytes = RegistrationImage.countBytes
-    /// Whether the replica is now first-hand, and this entry only adds topics that it has not registered yet (GivingWay.swift).
-    var isGivingWay = false
 
     var identity: ReplicaIdentity { replica.summary.identity }
+    var isGivingWay: Bool { if case .givingWay = replica.state { true } else { false } }
 }
 
 /// The learned replicas of one broker name.
@@ -115,7 +127,6 @@ struct LearnedTable: ~Copyable {
     /// The registration connections of the entries that have replaced a first-hand one.
     private(set) var connections: [LearnedID: UInt64] = [:]
     private var byAddress: [String: [LearnedID]] = [:]
-    private var expiry = ExpiryQueue()
     private(set) var topicCount = 0
     private var directory = TopicDirectory<LearnedTopicKind>()
     private var changes = TopicChanges()
@@ -124,15 +135,14 @@ struct LearnedTable: ~Copyable {
 
     var isEmpty: Bool { count + givingWayCount == 0 }
 
-    /// The replica whose evidence runs out first, and when.
-    var nextExpiry: (due: Instant, entry: LearnedID)? { expiry.first }
-
     // MARK: Looking up
 
     subscript(id: LearnedID) -> LearnedEntry {
         guard let entry = entries[id.index] else { preconditionFailure("learned entry \(id.number) is not in use") }
         return entry
     }
+
+    subscript(place: LearnedEntry.Place) -> LearnedQueue { topics[place.topic.index][Int(place.position)] }
 
     func group(of id: LearnedID) -> LearnedGroupID {
         guard let group = entries[id.index]?.group else { preconditionFailure("\(id.number) is not in use") }
@@ -152,6 +162,15 @@ struct LearnedTable: ~Copyable {
     func entryGivingWay(to identity: ReplicaIdentity) -> LearnedID? {
         guard givingWayCount > 0, let id = anyEntry(of: identity), self[id].isGivingWay else { return nil }
         return id
+    }
+
+    /// The entries whose time of giving way has ended before `now`.
+    func entriesGivingWay(until now: Instant) -> [LearnedID] {
+        if givingWayCount == 0 { return [] }
+        return entries.indices.compactMap { index in
+            guard case .givingWay(let end) = entries[index]?.replica.state, end < now else { return nil }
+            return LearnedID(number: UInt32(index))
+        }
     }
 
     func anyEntry(of identity: ReplicaIdentity) -> LearnedID? {
@@ -223,7 +242,6 @@ struct LearnedTable: ~Copyable {
         let slots = groups[group.index].slots
         let place = slots.firstIndex { identity.id < $0.brokerID } ?? slots.count
         groups[group.index].slots.insert(slot, at: place)
-        expiry.set(id, due: replica.usableUntil)
         stamp(id, &tables)
         return id
     }
@@ -273,6 +291,7 @@ struct LearnedTable: ~Copyable {
         let number = topicNames.lookup(name)
         if let number, let position = topics[number.index].firstIndex(where: { $0.replica == id }) {
             entry.replica.summary.registrationHash ^= topics[number.index][position].topic.hash(name: name, under: hash)
+            if topics[number.index][position].topic.marks.isExtra { entry.replica.summary.topicCount += 1 }
             topics[number.index][position].topic = topic
             changes.add(number)
         } else {
@@ -299,7 +318,7 @@ struct LearnedTable: ~Copyable {
             entry.places[Int(queue.place)] = last
             topics[last.topic.index][Int(last.position)].place = queue.place
         }
-        entry.replica.summary.topicCount -= 1
+        if !queue.topic.marks.isExtra { entry.replica.summary.topicCount -= 1 }
         entry.replica.summary.registrationHash ^= queue.topic.hash(name: name, under: hash)
         entry.replica.summary.registrationHash ^=
             entry.mappings.removeValue(forKey: topic)?.hash(name: name, under: hash) ?? 0
@@ -392,19 +411,18 @@ struct LearnedTable: ~Copyable {
         return directory.ids
     }
 
-    mutating func update(_ id: LearnedID, usableUntil: Instant, isProvisional: Bool) {
-        entries[id.index]?.replica.usableUntil = usableUntil
-        entries[id.index]?.replica.isProvisional = isProvisional
-        expiry.set(id, due: usableUntil)
+    /// Takes a state that gossip has reported.
+    mutating func setLease(_ state: LearnedState, of id: LearnedID) {
+        if case .givingWay = state { preconditionFailure("only `beginGivingWay` lets an entry give way") }
+        entries[id.index]?.replica.state = state
     }
 
-    /// Marks the replica as first-hand. Its learned topics are served until `end` at the latest.
+    /// Marks the replica as first-hand. The entry stays until `end` at the latest.
     mutating func beginGivingWay(_ id: LearnedID, end: Instant, _ tables: inout RouteTables) {
         precondition(!self[id].isGivingWay, "learned entry \(id.number) gives way already")
-        entries[id.index]?.isGivingWay = true
+        entries[id.index]?.replica.state = .givingWay(until: end)
         count -= 1
         givingWayCount += 1
-        expiry.set(id, due: end)
         stamp(id, &tables)
     }
 
@@ -427,17 +445,10 @@ struct LearnedTable: ~Copyable {
         byAddress[identity.address]?.removeAll { $0 == id }
         if byAddress[identity.address]?.isEmpty == true { byAddress[identity.address] = nil }
         groupNames.release(entry.group)
-        expiry.remove(id)
         entries[id.index] = nil
         unused.append(id)
         if entry.isGivingWay { givingWayCount -= 1 } else { count -= 1 }
         return entry.replica
-    }
-
-    mutating func removeAll(_ tables: inout RouteTables) {
-        for index in entries.indices where entries[index] != nil { stamp(LearnedID(number: UInt32(index)), &tables) }
-        self = LearnedTable()
-        changedAt = tables.now
     }
 
     /// Removes a queue by moving the topic's last queue to its position.

@@ -26,6 +26,8 @@ struct LiveEntry {
     var displacement = Displacement()
     /// The topics that the replica registers. Written when a registration completes, and when their window ends.
     var topics = ReplicaTopics()
+    /// Written by every registration that is not a settled repetition.
+    var proof = TableProof.none
 
     /// Holds a reference to each name.
     let key: ReplicaKey

@@ -5,6 +5,8 @@ struct QueueSum: Equatable {
     private(set) var digest: UInt64 = 0
     /// How many entries have the write bit.
     private var writable = 0
+    /// How many entries are `isDropped`.
+    private(set) var dropped = 0
 
     /// Whether the group has topics, and none with the write bit.
     var isReadOnly: Bool { digest != 0 && writable == 0 }
@@ -13,11 +15,13 @@ struct QueueSum: Equatable {
     mutating func add(_ settings: QueueSettings, key: UInt32) {
         digest &+= Self.hash(key, settings)
         if settings.permission & PermissionBits.write != 0 { writable += 1 }
+        if settings.isDropped { dropped += 1 }
     }
 
     mutating func subtract(_ settings: QueueSettings, key: UInt32) {
         digest &-= Self.hash(key, settings)
         if settings.permission & PermissionBits.write != 0 { writable -= 1 }
+        if settings.isDropped { dropped -= 1 }
     }
 
     private static func hash(_ key: UInt32, _ settings: QueueSettings) -> UInt64 {

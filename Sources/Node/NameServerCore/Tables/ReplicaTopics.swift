@@ -52,6 +52,12 @@ struct ReplicaTopics {
     private var lapsed = 0
     /// How many topics at the end came in consecutive pieces that do not overlap.
     private var inPieces = 0
+    /// How many topics at the end the last registration has named.
+    private var lastCount = 0
+    /// Whether the last registration named the same topics as the one before.
+    private(set) var hasNamedSameTopics = false
+    /// Whether the last registration can be the whole table: it has several topics, the mark of a round, and all are in `ids`.
+    private(set) var mayHaveNamedAll = false
     /// Whether the current span has had a registration that `mayEndRound`.
     private var hasTable = false
     /// Whether a registration of several topics has named SELF_TEST_TOPIC.
@@ -78,6 +84,9 @@ struct ReplicaTopics {
 
     /// The topics that were named under the current DataVersion.
     var current: ArraySlice<TopicID> { ids.suffix(spans.last?.count ?? 0) }
+
+    /// The topics of the last registration.
+    var lastNamed: ArraySlice<TopicID> { ids.suffix(lastCount) }
 
     /// The topics that only an earlier DataVersion has named.
     var outdated: ArraySlice<TopicID> {
@@ -149,7 +158,10 @@ struct ReplicaTopics {
         inPieces = isPiece ? inPieces + total : total
         spans[spans.count - 1].count += ids.count - known
         if unnumbered > 0 { lastUnrecorded = currentSpan }
-        if body.topicCount != 1, mayEndRound(naming: named, names) {
+        let mayEndRound = body.topicCount != 1 && mayEndRound(naming: named, names)
+        hasNamedSameTopics = total == lastCount && ids.count == known && sorted.first?.lowerBound == known - total
+        (lastCount, mayHaveNamedAll) = (total, mayEndRound && total > 1 && unnumbered == 0)
+        if mayEndRound {
             (hasTable, firstRegistered) = (true, max(firstRegistered, 1))
             // A round ends when a table or a piece has only topics of that round. A batch of changes is neither.
             let round = spans.reduce(0) { $0 + ($1.number < roundStart ? $1.count : 0) }..<known
@@ -256,6 +268,9 @@ struct ReplicaTopics {
         defer { (firstRegistered, roundStart) = (currentSpan, currentSpan) }
         return spans.count > 1 || lastUnrecorded >= firstRegistered
     }
+
+    /// Makes `registered` unknown until a later DataVersion has gone round the table.
+    mutating func mayLackTopics() { lastUnrecorded = currentSpan }
 
     /// When the window of the oldest topics began; nil if all are current.
     var windowStart: Instant? {

@@ -63,6 +63,8 @@ struct RouteTables: ~Copyable {
         assertInvariants(of: id)
     }
 
+    mutating func setProof(_ proof: TableProof, of id: LiveID) { live[id].proof = proof }
+
     /// The last heartbeat was a QUERY_DATA_VERSION with the current DataVersion.
     mutating func versionConfirmed(_ id: LiveID, at time: Instant) { live[id].topics.queriedAt = time }
 
@@ -219,6 +221,12 @@ struct RouteTables: ~Copyable {
     /// Makes the replica's next registration be read in full, because something else has changed its group's queues.
     mutating func forgetText(of id: LiveID) { live[id].topics.forgetText() }
 
+    /// The broker may have topics that it has not registered here yet.
+    mutating func recordMayLackTopics(of id: LiveID) {
+        live[id].topics.mayLackTopics()
+        groups.recordChanged(in: live[id].key.group)
+    }
+
     /// Removes from the record the topics whose window has ended. Returns whether there were any.
     @discardableResult
     mutating func removeOverdueTopics(of id: LiveID, now: Instant, _ limits: NameServerLimits) -> Bool {
@@ -272,7 +280,13 @@ struct RouteTables: ~Copyable {
         -> [(id: TopicID, change: EntryChange)]
     {
         let tick = tick()
-        for entry in entries { groups.revise(entry.group, at: tick) }
+        for entry in entries {
+            groups.revise(entry.group, at: tick)
+            // A broker may send this request in place of a registration.
+            if let master = groups[entry.group].slot(0).flatMap({ live(of: $0, in: entry.group) }) {
+                live[master].proof = .none
+            }
+        }
         return entries.map { entry in
             let (id, change) = put(entry, underName: name)
             groups.noteAdded(id, to: entry.group)
@@ -299,6 +313,13 @@ struct RouteTables: ~Copyable {
         }
         groups.revise(group, at: tick())
         return ids.count
+    }
+
+    /// Records that the group's master has proved that it lacks the topic.
+    mutating func markDropped(_ id: TopicID, in group: GroupID) {
+        guard var entry = topics.entry(of: group, in: id) else { return }
+        entry.settings.isDropped = true
+        put(entry, in: id)
     }
 
     /// Records that a broker has registered the topic as ordered or FIFO.

@@ -184,13 +184,13 @@ final class GossipShell {
         core.restoreKeyValues(values, stamps: stamps, wallTime: platform.wallTime)
     }
 
-    /// The tables dropped something learned, though gossip did not ask for it.
+    /// The registry has removed a learned replica.
     func learnedDropped(_ replica: ReplicaIdentity, _ drop: LearnedDrop) {
         hand { core, _, now in
             switch drop {
             case .unregistered: core.saidGoodbye(replica, now: now)
             case .dead: core.learnedDied(replica, now: now)
-            default: core.refusedToLearn(replica, now: now)
+            default: core.learnedRemoved(replica, now: now)
             }
         }
     }
@@ -251,20 +251,23 @@ final class GossipShell {
 
     /// Does what the core has decided, in order. The node carries out what follows from that in the tables.
     func carryOut() {
-        if isScheduleDue, core.connectedPeers != connectedPeers {
-            connectedPeers = core.connectedPeers
-            node.detect(.connectedPeers(connectedPeers))
-        }
-        if isScheduleDue {
-            let nodes = max(node.serving.listed.nodes.count + 1, discovery?.nodeCount ?? 0)
-            node.core.hasMajority = core.hasMajority(of: nodes, now: now)
-            node.core.hearsMajority = core.hearsMajority(of: nodes, now: now)
-        }
+        // A stopping node closes its links itself. That is no partition, and must not change its last routes.
+        if isScheduleDue, core.state != .draining { reportPeers() }
         let directives = core.takeOutbox()
         for directive in directives { carryOut(directive) }
         guard directives.isEmpty, core.mustSwitchKey else { return }
         core.switchKey(tables: &node.core, now: now)
         isScheduleDue = true
+    }
+
+    private func reportPeers() {
+        if core.connectedPeers != connectedPeers {
+            connectedPeers = core.connectedPeers
+            node.detect(.connectedPeers(connectedPeers))
+        }
+        let nodes = max(node.serving.listed.nodes.count + 1, discovery?.nodeCount ?? 0)
+        node.core.hasMajority = core.hasMajority(of: nodes, now: now)
+        node.core.hearsMajority = core.hearsMajority(of: nodes, now: now)
     }
 
     private func carryOut(_ directive: GossipDirective) {
@@ -273,7 +276,7 @@ final class GossipShell {
         case .dial(let contact): dial(contact)
         case .send(let link, let frames): if connections[link]?.send(frames) != true { droppedSends += 1 }
         case .close(let link): connections[link]?.close()
-        case .state: break
+        case .state(let state): if state != .warming { node.detect(.handoverEnded) }
         case .event(let event):
             node.report(event)
             if event.kind == .peerUp { node.hosts.update() }
@@ -285,20 +288,16 @@ final class GossipShell {
         case .evidence(let replica, let evidence): node.detect(.broker(.firstHand(replica), .peer(evidence)))
         case .learnedEvidence(let replica, let evidence):
             if let id = node.core.brokerID(of: replica) { node.detect(.broker(id, .peer(evidence))) }
-        case .learn(let replicas, let images): learn(replicas, images: images, now, wallTime)
-        case .extend(let identity, let until, let isProvisional):
-            node.core.extendLearned(identity, usableUntil: until, isProvisional: isProvisional)
-        case .forget(let identity, let cause):
-            node.core.forgetLearned(
-                identity, cause: cause, now: now, wallTime: wallTime, directives: &node.directives)
+        case .offer(let replicas, let images): offer(replicas, images: images, now, wallTime)
+        case .lease(let identity, let state):
+            node.core.setState(state, ofLearned: identity, now: now, wallTime: wallTime, directives: &node.directives)
         case .applyKeyValues(let operations):
             node.core.applyKeyValues(
                 operations, now: now, wallTime: wallTime, directives: &node.directives)
         }
     }
 
-    /// Whom the tables would not take is not told of again at once; those whose time is over are nobody's loss.
-    private func learn(_ replicas: [LearnedReplica], images: [UInt8], _ now: Instant, _ wallTime: WallTime) {
+    private func offer(_ replicas: [LearnedReplica], images: [UInt8], _ now: Instant, _ wallTime: WallTime) {
         var replicas = replicas
         // A peer's loopback address leads to another host here, unless the whole cluster runs on one.
         for index in replicas.indices where replicas[index].probeTarget?.address.isLoopback == true {
@@ -308,8 +307,8 @@ final class GossipShell {
         }
         let outcomes = node.core.learn(
             replicas, images: images, now: now, wallTime: wallTime, directives: &node.directives)
-        for (replica, outcome) in zip(replicas, outcomes) where outcome != .learned && outcome != .outdated {
-            core.refusedToLearn(replica.summary.identity, now: now)
+        for (replica, outcome) in zip(replicas, outcomes) {
+            core.offerJudged(replica.summary.identity, isAdmitted: outcome == .learned, now: now)
         }
     }
 

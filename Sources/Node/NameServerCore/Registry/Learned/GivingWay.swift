@@ -2,19 +2,23 @@
 // pieces (protocol.md 6.3) or be applied in steps, and clients must not lose any of them in between.
 //
 //     a registration begins    the replica is first-hand; the learned topics that it has not registered yet are still served
-//     a registration ends      the learned entry is removed if all its topics are now registered
-//     two periods pass         the learned entry is removed, with the topics that the replica has not registered
+//     a handover arrives late  the same, for a replica that has registered already
+//     giving way ends          once the replica has registered all topics that its peers assume it to have, or has proved
+//                              its table, or after two periods. The remaining topics stay in its group, as they do at the peers
 
 import Basics
 import FailureDetector
 import Remoting
 
 extension BrokerRegistry {
-    /// For an accepted registration: the replica's learned entry gives way, and others with its id or address are removed.
-    mutating func giveWay(
-        to replica: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]
-    ) {
-        guard !learnedTable.isEmpty else { return }
+    /// Gives an accepted registration its slot. The replica's learned entry gives way, and others with its id or address are removed.
+    mutating func takeSlot(for registration: IncomingRegistration, _ directives: inout [Directive]) -> GroupChange {
+        guard !learnedTable.isEmpty else { return tables.takeSlot(for: registration) }
+        let (replica, group, arrival) = (registration.request.identity, registration.names.group, registration.arrival)
+        let supplier = replica.name.withBytes { knownGroup(named: $0) }.flatMap { contributor(to: $0) }
+        let change = tables.takeSlot(for: registration)
+        // A learned slave has supplied the topics, and this replica has a smaller id.
+        if let supplier, contributor(to: shownGroup(group)) != supplier { keepTopics(of: supplier, in: group) }
         for id in learnedTable.entries(excludedBy: replica) {
             let learned = learnedTable[id]
             guard learned.identity == replica else {
@@ -23,34 +27,82 @@ extension BrokerRegistry {
             }
             if learned.isGivingWay { continue }
             unwatch(id, arrival, &directives)
-            learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: limits.topicWindow), &tables)
-            noteDrop(of: learned.replica, .heardFirstHand, LearnedDrop.heardFirstHand.rawValue, arrival, &directives)
-            directives.append(.learnedDropped(replica, .heardFirstHand))
+            beginGivingWay(id, arrival)
+            report(.heardFirstHand, of: learned.replica, arrival, &directives)
         }
+        return change
     }
+
+    /// The entry of a replica that has registered here before its handover has arrived, if a copy can add topics to it.
+    func earlyEntry(of replica: ReplicaIdentity) -> LiveID? {
+        guard let live = token(of: replica), tables.isInPlace(live), tables.contributesTopics(live),
+            !properties.deleteTopicWithBrokerRegistration, learnedTable.entries(excludedBy: replica).isEmpty
+        else { return nil }
+        return live
+    }
+
+    /// Adds the handed-over copy of such a replica.
+    mutating func addGivingWay(
+        _ replica: LearnedReplica, _ image: LearnedImage, to live: LiveID, _ arrival: Arrival,
+        _ directives: inout [Directive]
+    ) {
+        let id = learnedTable.add(replica, image, &tables)
+        beginGivingWay(id, arrival)
+        guard tables.live[live].applied.underWay == 0 else { return }
+        // An order at this node is newer than the copy.
+        if replica.summary.identity.id == 0, tables.orders[replica.summary.identity.name] == nil {
+            inheritPermissions(of: id, by: live)
+            directives.append(.firstHand(.administered))
+        }
+        if hasRegisteredAll(of: id, in: tables.live[live].key.group) { endGivingWay(id) }
+    }
+
+    private mutating func beginGivingWay(_ id: LearnedID, _ arrival: Arrival) {
+        learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: limits.topicWindow), &tables)
+    }
+
+    // MARK: The end
 
     /// Removes the replica's learned entry if this completed registration leaves no learned topic to wait for.
     mutating func endGivingWay(_ step: RegistrationUnderWay) {
         guard !learnedTable.isEmpty, let id = learnedTable.entryGivingWay(to: step.registration.request.identity) else {
             return
         }
-        let group = step.registration.names.group
-        if step.registration.request.brokerID == 0 { inheritPermissions(of: id, by: step) }
-        let isComplete = learnedTable[id].places.allSatisfy { place in
+        if step.registration.request.brokerID == 0 { inheritPermissions(of: id, by: step.live) }
+        // With this setting a registration is the whole table, and removes all other topics of its group.
+        if properties.deleteTopicWithBrokerRegistration, step.body.mappingInfos.isEmpty {
+            learnedTable.remove(id, &tables)
+        } else if !step.standing.contributesTopics || hasRegisteredAll(of: id, in: step.registration.names.group) {
+            endGivingWay(id)
+        }
+    }
+
+    private func hasRegisteredAll(of id: LearnedID, in group: GroupID) -> Bool {
+        learnedTable[id].places.allSatisfy { place in
+            if learnedTable[place].topic.marks.presence != .assumed { return true }
             let topic = tables.names.topics.lookup(learnedTable.topicNames.bytes(of: place.topic))
             return topic.flatMap { tables.topics.entry(of: group, in: $0) } != nil
         }
-        // With this setting a registration is the whole table, so no piece follows.
-        let isWhole = properties.deleteTopicWithBrokerRegistration && step.body.mappingInfos.isEmpty
-        if isComplete || isWhole || !step.standing.contributesTopics { endGivingWay(id) }
     }
 
-    /// Removes the entry that is giving way to a replica whose first-hand entry was removed.
+    /// Removes the entries whose two periods have passed. That changes no route, so the scan is early enough.
+    mutating func endOverdueGivingWay(now: Instant) {
+        for id in learnedTable.entriesGivingWay(until: now) {
+            // The broker may only be slow to send its pieces.
+            if let live = token(of: learnedTable[id].identity) { tables.recordMayLackTopics(of: live) }
+            endGivingWay(id)
+        }
+    }
+
+    /// Removes the entry that is giving way to the replica, if there is one.
     mutating func endGivingWay(of replica: ReplicaIdentity) {
         if let id = learnedTable.entryGivingWay(to: replica) { endGivingWay(id) }
     }
 
-    mutating func endGivingWay(_ id: LearnedID) { learnedTable.remove(id, &tables) }
+    mutating func endGivingWay(_ id: LearnedID) {
+        leaveTopics(of: id)
+        learnedTable.remove(id, &tables)
+    }
 
     /// Whether a master's registration has waited in its connection while a later one, learned from a peer, replaced its entry.
     func hasLearnedLater(than registration: IncomingRegistration, _ body: RegistrationBody) -> Bool {

@@ -5,14 +5,15 @@ extension LearnedReplica {
     var way: String { originSource.map { "\(origin), which learned it from \($0)" } ?? origin }
 }
 
-/// What `NameServer.learn` did with a registration. Nothing has changed unless it is `learned`.
+/// What `NameServer.learn` did with a registration. Nothing has changed unless it is `learned` or `givesWay`.
 package enum LearnOutcome: Hashable, Sendable, CaseIterable {
     /// It is served from now on; whatever was learned of the same replica before is replaced.
     case learned
+    /// The replica has registered here before its handover. The copy only supplies the topics that this node lacks.
+    case givesWay
     /// The replica has a first-hand entry, and the learned registration may not replace it.
     case isFirstHand
-    /// Its id or address in the group belongs to a first-hand replica that it may not replace, or to a learned replica with a
-    /// newer state.
+    /// Its id or address in the group belongs to another replica, which does not yield.
     case slotTaken
     /// The image's hash or number of topics differs from the summary.
     case imageMismatch
@@ -20,16 +21,20 @@ package enum LearnOutcome: Hashable, Sendable, CaseIterable {
     case malformed
     /// `NameServerLimits`: brokers, topics and clusters, each counted over first-hand and learned ones; lengths of names.
     case limit
-    /// `usableUntil` has passed.
+    /// It has no lease, or that has ended.
     case outdated
 }
 
-/// Why the registry has dropped a learned replica without a request from the gossip layer.
+/// Why the registry has removed a learned replica.
 package enum LearnedDrop: String, Hashable, Sendable, CaseIterable {
     /// Its broker registered here, or another replica took its place in the group first-hand.
     case heardFirstHand = "it is now registered with this node"
-    /// `usableUntil` has passed.
+    /// Its lease has ended.
     case evidenceRanOut = "no peer has reported a heartbeat in time"
+    /// The peers have taken back their evidence.
+    case withdrawn = "no peer reports it any more"
+    /// The same, after UNREGISTER_BROKER at a peer.
+    case unregisteredAtPeer = "it unregistered at a peer"
     /// The failure detector has found it dead.
     case dead = "a peer lost its connection, and it answered no node"
     /// UNREGISTER_BROKER named it.

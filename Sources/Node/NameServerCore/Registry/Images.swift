@@ -1,0 +1,67 @@
+// The images that a node sends of its replicas (ImageCoding.swift).
+//
+//     for a peer that learns a broker   what the broker has registered
+//     for a handover                    the same with the changes of operators (205, 216, 217, 327), and the learned replicas
+//
+// With marks, both also have the group's other topics, so that the receiver gives the same routes.
+
+import Basics
+
+extension BrokerRegistry {
+    /// - Parameter withChanges: applies the changes of operators.
+    func encodeImage(of replica: ReplicaToken, withChanges: Bool, withMarks: Bool, into encoder: inout ImageEncoder) {
+        guard let live = tables.live.inUse(replica), let image = tables.live[live].topics.image else {
+            return encoder.beginReplica(topics: 0)
+        }
+        var changed: [TopicID: ImageTopic] = [:]
+        var deleted: Set<TopicID> = []
+        var added: [(id: TopicID, topic: ImageTopic)] = []
+        if withChanges {
+            firstHand?.forEachChangedTopic(of: live, tables) { id, registered, served in
+                if served == nil { deleted.insert(id) }
+                guard let served else { return }
+                if registered == nil { added.append((id, served)) } else { changed[id] = served }
+            }
+        }
+        let leftovers = withMarks ? leftovers(of: live) : Leftovers()
+        added += leftovers.extra.prefix(max(0, ImageLimits.topics - image.values.count - added.count))
+        func add(_ id: TopicID, _ topic: ImageTopic) {
+            var topic = topic
+            if withMarks {
+                topic.marks = TopicMarks(
+                    ordering: ordering(of: id), presence: leftovers.presence[id] ?? .assumed,
+                    isExtra: topic.marks.isExtra)
+            }
+            encoder.add(topic, number: id.number, name: tables.names.topics.bytes(of: id))
+        }
+        encoder.beginReplica(topics: image.values.count - deleted.count + added.count)
+        tables.live[live].topics.forEachInImage { id, value in
+            if !deleted.contains(id) { add(id, changed[id] ?? value) }
+        }
+        for (id, mapping) in image.mappings where !deleted.contains(id) { encoder.add(mapping, number: id.number) }
+        for (id, topic) in added { add(id, topic) }
+    }
+
+    private func ordering(of topic: TopicID) -> TopicMarks.Ordering {
+        guard tables.topics.exists(topic) else { return .unknown }
+        return tables.topics.ordered.contains(topic) ? .ordered : .plain
+    }
+
+    /// - Parameter index: of the learned entry, which need not be in use.
+    func encodeImage(ofLearned index: Int, withMarks: Bool, into encoder: inout ImageEncoder) {
+        guard index < learnedTable.entries.count, let entry = learnedTable.entries[index] else {
+            return encoder.beginReplica(topics: 0)
+        }
+        let places = withMarks ? entry.places : entry.places.filter { !learnedTable[$0].topic.marks.isExtra }
+        encoder.beginReplica(topics: places.count)
+        for place in places {
+            let name = learnedTable.topicNames.bytes(of: place.topic)
+            // Both tables number their names. In one run a name has one number, the first-hand one if there is any.
+            let number = tables.names.topics.lookup(name)?.number ?? place.topic.number | 1 << 31
+            var topic = learnedTable[place].topic
+            if !withMarks { topic.marks = TopicMarks() }
+            encoder.add(topic, number: number, name: name)
+            if let mapping = entry.mappings[place.topic] { encoder.add(mapping, number: number) }
+        }
+    }
+}

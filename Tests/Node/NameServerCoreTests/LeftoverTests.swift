@@ -1,0 +1,224 @@
+import Basics
+import FailureDetector
+import NameServerCore
+import Remoting
+import Testing
+
+extension CoreNode {
+    static func protecting(limits: NameServerLimits = NameServerLimits()) -> CoreNode {
+        CoreNode(limits: limits, tracking: Hearsay.key, detector: FailureDetector(policy: .protect))
+    }
+
+    /// The last letter of each group in the route, in upper case if it has the write bit.
+    fileprivate func writers(_ topic: String) -> String {
+        (routeData(topic)?.queueDatas ?? []).map {
+            $0.perm & PermissionBits.write == 0 ? String($0.brokerName.suffix(1)) : $0.brokerName.suffix(1).uppercased()
+        }.joined()
+    }
+}
+
+private func masterA(_ topics: String..., version: Int64) -> Registration {
+    Registration().with { ($0.topics, $0.version.counter) = (topics.map { Registration.topic($0) }, version) }
+}
+
+private let whole = masterA("Orders", "Solo", "Carts", "Users", version: 1)
+/// Without Orders, which broker-b has too, and without Solo.
+private let reduced = masterA("Carts", "Users", version: 2)
+private let masterB = masterA("Orders", "Carts", version: 1).with {
+    ($0.name, $0.address) = ("broker-b", "10.0.0.3:10911")
+}
+
+private func start(_ node: CoreNode = .protecting()) -> CoreNode {
+    node.register(whole)
+    node.register(masterB, from: 9)
+    return node
+}
+
+private func repeatTable(_ table: Registration = reduced, times: Int = 2, at node: CoreNode) {
+    for _ in 0..<times {
+        node.pass(.seconds(30))
+        node.register(table)
+        node.register(masterB, from: 9)
+        node.scan()
+    }
+}
+
+/// When queues that their master no longer has become read-only.
+@Suite struct DroppedTopicTests {
+    @Test(arguments: [false, true]) func halfAPeriodOfOneRegistrationIsProof(isCompressed: Bool) {
+        let (node, table) = (start(), reduced.with { $0.compressed = isCompressed })
+        node.register(table)
+        node.pass(.seconds(15) - .milliseconds(1))
+        node.register(table)
+        #expect(node.writers("Orders") == "AB")
+        node.pass(.milliseconds(1))
+        node.register(table)
+        #expect(["Orders", "Solo", "Carts"].map(node.writers) == ["aB", "A", "AB"])
+        #expect(node.routeData("Orders")?.queueDatas.map(\.perm) == [4, 6])
+    }
+
+    @Test(arguments: [DetectorPolicy.apache, .off, .observe]) func otherModesKeepApachesRoute(policy: DetectorPolicy) {
+        let node = start(CoreNode(detector: FailureDetector(policy: policy)))
+        repeatTable(times: 3, at: node)
+        #expect(node.writers("Orders") == "AB")
+    }
+
+    enum Interruption: CaseIterable {
+        case piece, increment, newVersion, newConnection, refusedByLimit, wrongChecksum, damagedBody, refusedByShell
+        case singleTopicRequest
+    }
+
+    @Test(arguments: Interruption.allCases) func anotherRegistrationInBetweenIsNoProof(_ interruption: Interruption) {
+        let node = start()
+        var (table, connection) = (reduced, UInt64(1))
+        node.register(table)
+        for round in 1...3 {
+            node.pass(.seconds(20))
+            switch interruption {
+            case .piece: node.register(masterA("X", "Y", version: 2))
+            case .increment: node.register(masterA("Carts", version: 2))
+            case .newVersion: table.version.counter = Int64(2 + round)
+            case .newConnection: connection += 1
+            case .refusedByLimit:
+                #expect(node.register(masterA("Orders", String(repeating: "x", count: 1_025), version: 2)).code == 1)
+            case .wrongChecksum: #expect(node.register(whole.with { $0.crc = "1" }).code == 1)
+            case .damagedBody: #expect(node.register(whole.with { $0.body = [123] }).code == 1)
+            case .refusedByShell: node.core.registrationRefused(on: 1)
+            case .singleTopicRequest: node.putTopic("X", on: "broker-a")
+            }
+            node.register(table, from: connection)
+            #expect(node.writers("Orders") == "AB", "round \(round)")
+        }
+    }
+
+    /// The node records only the pieces that it decodes, and decodes them again after a change of the group.
+    @Test func aPieceThatIsDecodedTwiceInARowIsNoProof() {
+        let (node, pieces) = (start(), [masterA("Orders", "Solo", version: 2), reduced])
+        for round in 0..<6 {
+            for (index, piece) in pieces.enumerated() {
+                node.pass(.seconds(16))
+                if round == 3, index == 1 { node.register(.slave(), from: 2) }
+                node.register(piece)
+                #expect(node.writers("Orders") == "AB" && node.writers("Carts") == "AB")
+            }
+        }
+    }
+
+    @Test func aRepeatedIncrementOrBatchIsNoProof() {
+        for table in [masterA("Carts", version: 3), masterA("Carts", "Users", version: 3)] {
+            let node = start()
+            node.register(masterA("Orders", "Carts", "Users", "SELF_TEST_TOPIC", version: 2))
+            repeatTable(table, times: 3, at: node)
+            #expect(node.writers("Orders") == "AB")
+        }
+    }
+
+    @Test func anOperatorsChangeDoesNotDelayTheProof() {
+        let node = start()
+        repeatTable(times: 1, at: node)
+        _ = node.call(RequestCode.addWritePermOfBroker, ["brokerName": "broker-a"])
+        repeatTable(times: 1, at: node)
+        #expect(node.writers("Orders") == "aB")
+    }
+
+    @Test(arguments: [whole, masterA("Orders", version: 3), masterA("Orders", "Carts", "Users", version: 2)])
+    func theNextRegistrationWithTheTopicOpensIt(registration: Registration) {
+        let node = start()
+        repeatTable(times: 3, at: node)
+        #expect(node.writers("Orders") == "aB")
+        node.register(registration)
+        #expect(node.writers("Orders") == "AB")
+    }
+
+    @Test(arguments: [("1", "aB"), ("1 force", "Ab")]) func theLastBrokerStaysWritable(mark: String, expected: String) {
+        let node = start()
+        repeatTable(at: node)
+        node.setMark(mark, of: "broker-b")
+        #expect(node.writers("Orders") == expected)
+        node.unregister("10.0.0.3:10911", name: "broker-b", from: 9)
+        #expect(node.writers("Orders") == "A")
+    }
+}
+
+/// Queues that no registration names reach a node that has restarted.
+@Suite struct LeftoverHandoverTests {
+    private func expectSameRoutes(_ node: CoreNode, _ source: CoreNode, _ comment: Comment? = nil) {
+        let topics = ["Orders", "Solo", "Carts", "Users"]
+        #expect(topics.map { node.route($0).text } == topics.map { source.route($0).text }, comment)
+    }
+
+    /// After one round there is no proof yet, and after four the topics have left the image.
+    @Test(arguments: [1, 2, 4], [false, true]) func aRestartedNodeKeepsThem(rounds: Int, registersFirst: Bool) {
+        let source = start()
+        repeatTable(times: rounds, at: source)
+        let (node, next) = (CoreNode.protecting(), CoreNode.protecting())
+        if registersFirst { node.register(reduced) }
+        #expect(node.takeHandover(from: source) == [registersFirst ? .givesWay : .learned, .learned])
+        expectSameRoutes(node, source, "after the handover")
+        next.takeHandover(from: node)
+        expectSameRoutes(next, source, "after a second handover")
+        for node in [source, node] { repeatTable(times: 5, at: node) }
+        expectSameRoutes(node, source, "first-hand")
+        #expect(node.writers("Orders") == "aB")
+        #expect(node.summary(of: reduced)?.registrationHash == source.summary(of: reduced)?.registrationHash)
+        #expect(node.core.marksDigest(of: node.token()!) == source.core.marksDigest(of: source.token()!))
+    }
+
+    @Test func aPeerOfTheLastReleaseGetsOnlyTheRegistration() {
+        let (source, node) = (start(), CoreNode.protecting())
+        repeatTable(times: 4, at: source)
+        #expect(node.takeHandover(from: source, withMarks: false) == [.learned, .learned])
+        #expect(node.writers("Orders") == "B")
+    }
+
+    @Test func aPieceBeforeTheHandoverHidesNoTopic() {
+        let (source, node) = (start(), CoreNode.protecting())
+        node.register(masterA("Carts", "Users", version: 1))
+        node.takeHandover(from: source)
+        expectSameRoutes(node, source)
+        node.pass(.seconds(70))
+        node.scan()
+        expectSameRoutes(node, source, "the other piece is slow")
+    }
+
+    @Test func aWipeReachesABrokerThatRegisteredBeforeTheHandover() {
+        let (source, node) = (start(), CoreNode.protecting())
+        _ = source.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
+        node.register(whole)
+        node.takeHandover(from: source)
+        for node in [source, node] { repeatTable(whole, at: node) }
+        expectSameRoutes(node, source)
+        #expect(node.writers("Orders") == "aB")
+    }
+
+    @Test func theyStayWhenAnotherMasterReplacesTheLearnedOne() {
+        let (source, node) = (start(), CoreNode.protecting())
+        node.takeHandover(from: source)
+        for node in [source, node] { node.register(reduced.with { $0.address = "10.0.0.2:10911" }, from: 2) }
+        expectSameRoutes(node, source)
+    }
+
+    @Test(arguments: [nil, "true"]) func theyStayWithASlaveWhenTheLearnedMasterLeaves(acting: String?) {
+        let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
+        let slave = reduced.with { ($0.id, $0.address, $0.actingMaster) = ("1", "10.0.0.2:10911", acting) }
+        source.register(whole.with { $0.actingMaster = acting })
+        node.takeHandover(from: source)
+        for node in [source, node] {
+            node.register(slave, from: 2)
+            node.unregister()
+        }
+        expectSameRoutes(node, source)
+    }
+
+    @Test func theDigestOfTheMarksChangesWithThem() throws {
+        let node = start()
+        let token = try #require(node.token())
+        #expect(node.core.marksDigest(of: token) == 0)
+        repeatTable(at: node)
+        let both = node.core.marksDigest(of: token)
+        _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": "Solo"])
+        #expect(Set([0, both, node.core.marksDigest(of: token)]).count == 3)
+        node.register(whole)
+        #expect(node.core.marksDigest(of: token) == 0)
+    }
+}
