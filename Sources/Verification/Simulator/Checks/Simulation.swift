@@ -111,6 +111,10 @@ package final class Simulation {
         if !options.cluster.traits.isDisjoint(with: [.views, .drains, .orderMessageEnable]) {
             slow.append(RoutingRules(cluster))
         }
+        if let watch, options.cluster.mode >= .protect, options.cluster.hasShadows {
+            let served = ServedRoutes(cluster)
+            slow.append(RestartChangesNoRoute(watch, served))
+        }
         slow += Self.oddInvariants(cluster, watch, answers)
         invariants = [afterChange, afterGossip, slow, afterAnything].flatMap { $0 }
         options.script?(self)
