@@ -13,8 +13,11 @@ package final class Hearsay {
     package var standstill: (Instant) -> Duration = { _ in .zero }
     /// Whether the node that is being judged has the broker at this address only from a handover, and may still keep it (invariant 3).
     package var isProvisional: (_ address: String, _ timeout: Duration) -> Bool = { _, _ in false }
+    /// Whether the node that is being judged may keep the broker until the last timeout of its silent cluster (invariant 3).
+    package var waitsForCluster: (_ name: String, _ address: String) -> Bool = { _, _ in false }
 
     private struct Claim {
+        var name: String
         var id: Int64
         var address: String
         var cluster: String
@@ -33,6 +36,12 @@ package final class Hearsay {
     private var acting: [String: Set<Bool>] = [:]
     /// What was ever registered, by broker and topic.
     private var queues: [String: [String: Set<QueueData>]] = [:]
+    /// When each of those was first registered or added.
+    private var firstNamed: [String: [String: Instant]] = [:]
+    /// By broker: the topics that a registration has named, those that request 217 has added, and those that a whole table has lacked.
+    private var registered: [String: Set<String>] = [:]
+    private var added: [String: Set<String>] = [:]
+    private var dropped: [String: Set<String>] = [:]
     private var lastTables: [String: RegisteredTable] = [:]
 
     /// How much longer than its timeout the last word of a broker may count: a scan, and a second for clocks that differ.
@@ -49,19 +58,43 @@ package final class Hearsay {
         }
         claims[name, default: []].append(
             Claim(
-                id: registration.id, address: place.address, cluster: place.cluster, timeout: registration.timeout,
+                name: name, id: registration.id, address: place.address, cluster: place.cluster,
+                timeout: registration.timeout,
                 heardAt: time, registeredAt: time))
         zones[name, default: []].insert(registration.zone)
         acting[name, default: []].insert(registration.actingMaster == true)
         let sender = "\(name) \(place.address)"
         if lastTables[sender] === registration.table { return }
         lastTables[sender] = registration.table
+        registered[name, default: []].formUnion(registration.table.topics.map(\.name))
         for topic in registration.table.topics { note(topic.queues, of: topic.name, at: name) }
     }
 
     /// From a broker or an operator: a node that starts is handed both.
-    func note(_ said: QueueData, of topic: String, at name: String) {
+    private func note(_ said: QueueData, of topic: String, at name: String) {
         queues[name, default: [:]][topic, default: []].insert(said)
+        if firstNamed[name]?[topic] == nil { firstNamed[name, default: [:]][topic] = time }
+    }
+
+    /// Request 217.
+    func noteAdded(_ said: QueueData, of topic: String) {
+        note(said, of: topic, at: said.brokerName)
+        added[said.brokerName, default: []].insert(topic)
+    }
+
+    /// Some node has the proof that this is the whole table of the group's master.
+    func noteWhole(_ table: RegisteredTable, of name: String) {
+        dropped[name, default: []].formUnion(registered[name]?.subtracting(table.keys) ?? [])
+    }
+
+    func wasAdded(_ topic: String, to name: String) -> Bool { added[name]?.contains(topic) == true }
+
+    /// Whether any node ever had the proof that the group's master lacks the topic.
+    func wasDropped(_ topic: String, by name: String) -> Bool { dropped[name]?.contains(topic) == true }
+
+    /// The topics that any node had for the group until a true time.
+    fileprivate func topics(of name: String, until time: Instant) -> [String] {
+        firstNamed[name]?.filter { $0.value <= time }.map(\.key) ?? []
     }
 
     func noteLife(of name: String?, at address: String) {
@@ -82,6 +115,7 @@ package final class Hearsay {
         let silence = time - claim.heardAt
         return silence <= claim.timeout || silence <= claim.timeout + slack + standstill(claim.heardAt)
             || silence <= claim.timeout * 21 / 16 + slack && isProvisional(claim.address, claim.timeout)
+            || waitsForCluster(claim.name, claim.address)
     }
 
     // MARK: What may be shown
@@ -181,11 +215,34 @@ package struct HearsayRules {
     /// `NameServerModel.pauses`: a heartbeat that waited in a socket is as old as the pause.
     package var pauses: [ClosedRange<Instant>] = []
 
+    /// The node's `timings.heartbeat`.
+    package var heartbeat = Duration.seconds(30)
+    /// The last true time at which the node may have taken a copy from a peer; nil if it has taken none.
+    package var copiedAt: Instant?
+    /// By topic: the true time of its last deletion in all clusters.
+    private var deletedAt: [String: Instant] = [:]
+
     /// By default a node may only leave out who is silent.
     package init(_ hearsay: Hearsay) { self.hearsay = hearsay }
 
     /// Call it after every change of `mayLearn`.
     package mutating func noteWhatMayBeInherited() { if mayLearn { inherited.formUnion(hearsay.administered) } }
+
+    mutating func noteDeletion(of topic: String) { deletedAt[topic] = hearsay.time }
+
+    /// The topics that a copy may have left in a first-hand group, although no request at this node has brought them.
+    func copiedTopics(of name: String) -> Set<String> {
+        guard let copiedAt else { return [] }
+        return Set(hearsay.topics(of: name, until: copiedAt).filter { deletedAt[$0] ?? copiedAt <= copiedAt })
+    }
+
+    /// Whether a copy may have left these queues in the group. The master's own queues are never replaced.
+    func allows(leftover queues: QueueData, of topic: String, in group: BrokerGroup) -> Bool {
+        let name = queues.brokerName
+        return group.data != nil && (group.topics[topic] == nil || !group.isNamedByMaster(topic))
+            && hearsay.hasRegistered(queues, of: topic, by: name) && copiedTopics(of: name).contains(topic)
+            && hearsay.allows(permission: queues.perm, of: topic, by: name)
+    }
 
     /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, after a close, after a
     /// peer's refusal, or after another name has taken its address.
@@ -248,6 +305,7 @@ package struct HearsayRules {
         else { return false }
         return group.topics[topic].map(Hearsay.withoutPermission) == Hearsay.withoutPermission(queues)
             || mayLearn && hearsay.hasRegistered(queues, of: topic, by: name)
+            || allows(leftover: queues, of: topic, in: group)
     }
 
     /// Whether a broker has to be named at all.

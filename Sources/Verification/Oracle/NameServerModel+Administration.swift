@@ -19,9 +19,12 @@ extension NameServerModel {
         let isRight =
             request["brokerName"].map { name in
                 rules?.hearsay.administered.insert(name)
+                let copies = rules?.copiedTopics(of: name) ?? []
                 return withGroup(name) { groups in
                     // The count may be that of a learned replica, and then it rules out no state.
-                    let isRight = answer == nil || mayLearn || groups.learn { $0.topics.count == said }
+                    let isRight =
+                        answer == nil || mayLearn
+                        || groups.learn { ($0.topics.count...copies.union($0.topics.keys).count).contains(said ?? -1) }
                     groups.change { $0.setPermissions(isWipe: isWipe) }
                     return isRight
                 }
@@ -36,6 +39,7 @@ extension NameServerModel {
         if let answer { try expect(answer, to: request) }
         guard let topic = request["topic"] else { return }
         let cluster = request["clusterName"].flatMap { $0.isEmpty ? nil : $0 }
+        if cluster == nil { rules?.noteDeletion(of: topic) }
         for name in names(holding: topic).sorted() {
             withGroup(name) { groups in
                 groups.change { group in
@@ -43,6 +47,7 @@ extension NameServerModel {
                         group.expired[place]?.topics[topic] = nil
                     }
                     guard cluster.map({ group.clusters.contains($0) }) ?? true else { return }
+                    group.dropped[topic] = nil
                     if group.topics.removeValue(forKey: topic) != nil { group.touchTopics() }
                 }
             }
@@ -63,7 +68,7 @@ extension NameServerModel {
         if let answer { try expect(answer, to: request) }
         guard let topic = request["topic"], let route else { return }
         // Also for brokers that the node knows by hearsay only.
-        for queues in route.queueDatas { rules?.hearsay.note(queues, of: topic, at: queues.brokerName) }
+        for queues in route.queueDatas { rules?.hearsay.noteAdded(queues, of: topic) }
         let known = route.queueDatas.prefix { withGroup($0.brokerName) { $0.all.contains { $0.data != nil } } }
         let exists = names(holding: topic).contains { name in
             withGroup(name) { $0.all.contains { $0.topics[topic] != nil } }
@@ -75,7 +80,7 @@ extension NameServerModel {
             withGroup(queues.brokerName) { groups in
                 groups.change { group in
                     guard group.data != nil else { return }
-                    group.topics[topic] = queues
+                    (group.topics[topic], group.dropped[topic]) = (queues, nil)
                     group.touchTopics()
                 }
             }

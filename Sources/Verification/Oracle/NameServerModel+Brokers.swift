@@ -9,7 +9,9 @@ extension NameServerModel {
     mutating func register(
         _ request: RemotingCommand, _ answer: RemotingCommand?, on connection: UInt64
     ) throws(Complaint) {
-        if waitingRegistrations.removeValue(forKey: connection)?.isVoid == true {
+        let waiting = waitingRegistrations.removeValue(forKey: connection)
+        if waiting?.isVoid == true {
+            repetitions[request.sender] = nil
             note(.mayHaveRegistered, by: request.sender, on: connection)
             guard let answer else { return }
             try expect(answer, to: request)
@@ -20,6 +22,7 @@ extension NameServerModel {
         do throws(Registration.Refusal) {
             registration = try Registration(request, on: connection, at: wallTime, tables: tables)
         } catch {
+            repetitions[request.sender] = nil
             guard let answer else { return }
             switch error {
             case .checksum:
@@ -42,12 +45,24 @@ extension NameServerModel {
         let (settings, now, rules) = (settings, now, rules)
         var owed: Set<Notice?> = []
         var isNew: Set<Bool> = []
+        let isDeposed = learnedTerms.contains { rival, term in
+            (rival.name, rival.id) == (registration.name, registration.id)
+                && rival.address != registration.place.address && term > registration.table.version.stateVersion
+        }
         let possible = withGroup(registration.name) { groups in
             var answers: [RegistrationAnswer] = []
             var next: [BrokerGroup] = []
             if groups.isUnknown { isNew = [false, true] }
             for var group in groups.all.flatMap({ $0.states(before: registration, at: now) }) {
                 let (smallest, wasLive) = (group.smallestID, group.live[registration.place] != nil)
+                if isDeposed {
+                    if said ?? RegistrationAnswer() == RegistrationAnswer() { next += group.yielding(registration) }
+                    answers.append(RegistrationAnswer())
+                    isNew.insert(false)
+                    owed.insert(nil)
+                    // The rival may have left while a large registration was read.
+                    if waiting == nil { continue }
+                }
                 if group.mayIgnore(registration), said == nil || said == RegistrationAnswer() {
                     next.append(group)
                     isNew.insert(false)
@@ -75,6 +90,7 @@ extension NameServerModel {
         if let one = possible.first {
             throw Complaint("103 \(describe(request)): answered \(said.map { "\($0)" } ?? ""), must be \(one)")
         }
+        noteRepetition(of: registration, by: request.sender)
         if answer == nil || answer?.code == ResponseCode.success {
             note(answer == nil ? .mayHaveRegistered : .registered, by: request.sender, on: connection)
         }

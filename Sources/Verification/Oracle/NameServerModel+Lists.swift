@@ -91,6 +91,9 @@ extension NameServerModel {
             if groups.isLost { bounds.may.formUnion(topics(everOf: name)) }
             let lists = groups.all.map { group in Set(group.topics.filter { test(group, $0.value) }.keys) }
             for list in lists { bounds.may.formUnion(list) }
+            if let rules, groups.all.contains(where: { $0.data != nil }) {
+                bounds.may.formUnion(rules.copiedTopics(of: name))
+            }
             if mustShow(groups) { bounds.must.formUnion(lists.dropFirst().reduce(lists[0]) { $0.intersection($1) }) }
         }
         if let rules, rules.mayLearn { bounds.may.formUnion(rules.hearsay.topics()) }

@@ -13,6 +13,11 @@ struct RoutePart: Hashable {
 
     var isEmpty: Bool { data == nil && queues == nil && mapping == nil }
 
+    var takesSends: Bool {
+        data?.brokerAddrs[0] != nil
+            && queues.map { $0.perm & PermissionBits.write != 0 && $0.writeQueueNums > 0 } == true
+    }
+
     /// The same with the write bit, which a drain clears.
     var undrained: RoutePart {
         var part = self
@@ -157,10 +162,10 @@ extension NameServerModel {
         let (settings, now) = (settings, now)
         var mayExist = false
         // Beside such a group, a node omits those whose masters it waits for (readiness.md).
-        let hasWritableGroup = parts.values.contains { part in
-            part.data?.brokerAddrs[0] != nil
-                && part.queues.map { $0.perm & PermissionBits.write != 0 && $0.writeQueueNums > 0 } == true
-        }
+        let writable = parts.filter(\.value.takesSends).keys.sorted()
+        let (hasWritableGroup, rules) = (!writable.isEmpty, rules)
+        // Beside such a group, dropped queues are not the last ones that take sends.
+        let takers = writable.filter { rules?.hearsay.wasDropped(topic, by: $0) == false && !mayBeDrained($0) }
         // Filter servers stand by address: of two brokers at one, nobody can say whose they are.
         let shared = Dictionary(grouping: route.brokerDatas.flatMap(\.brokerAddrs.values)) { $0 }.filter {
             $0.value.count > 1
@@ -189,18 +194,40 @@ extension NameServerModel {
                 part.queues?.perm &= ~PermissionBits.write
                 return part == said
             }
+            func mayLoseWriteBit(_ group: BrokerGroup) -> Bool {
+                mayBeDrained
+                    || hasWritableGroup && rules?.hearsay.wasDropped(topic, by: name) == true
+                        && !group.isNamedByMaster(topic)
+            }
+            func isHeld(_ group: BrokerGroup) -> Bool {
+                shown(group) == said && !(said.takesSends && !takers.isEmpty && group.mustBeClosed(topic, at: now))
+                    || isInherited(group) || mayLoseWriteBit(group) && shown(group, isDrained: true) == said
+            }
+            func isLeftover(_ group: BrokerGroup) -> Bool {
+                [said.queues, said.undrained.queues].contains { queues in
+                    guard let queues, rules?.allows(leftover: queues, of: topic, in: group) == true else {
+                        return false
+                    }
+                    var group = group
+                    (group.topics[topic], group.mappings[topic]) = (queues, said.mapping)
+                    return isHeld(group)
+                }
+            }
             let isRight = mayShow(name) {
-                shown($0) == said || isInherited($0) || mayBeDrained && shown($0, isDrained: true) == said
+                isHeld($0) || isLeftover($0)
                     || mayAwait && $0.data?.brokerAddrs[0] == nil
             } byHearsay: {
                 zone != nil && said.queues == nil || $1.allows(said, of: name, topic, instead: $0, at: now)
-                    || mayBeDrained && $1.allows(said.undrained, of: name, topic, instead: $0, at: now)
+                    || mayLoseWriteBit($0) && $1.allows(said.undrained, of: name, topic, instead: $0, at: now)
             }
             let possible = withGroup(name) { groups in groups.all }
-            if !isRight { throw Complaint("route of \(topic): \(difference(name, said, shown(possible[0])))") }
+            if !isRight {
+                let wanted = shown(possible[0], isDrained: !takers.isEmpty && possible[0].mustBeClosed(topic, at: now))
+                throw Complaint("route of \(topic): \(difference(name, said, wanted))")
+            }
             if said.queues != nil || possible.contains(where: { $0.topics[topic] != nil }) { mayExist = true }
         }
-        if !mayExist, zone == nil || rules?.mayLearn != true {
+        if !mayExist, zone == nil || rules?.mayLearn != true && rules?.copiedAt == nil {
             throw Complaint("route of \(topic): nobody has the topic")
         }
         let order = settings.orderMessageEnable ? route.orderTopicConf : nil

@@ -32,6 +32,9 @@ package struct NameServerModel {
     /// What gossip may change in its answers; nil = nothing.
     package var rules: HearsayRules?
 
+    /// The `stateVersion` of each broker that the node had learned when it last read a request. No request shows them.
+    package var learnedTerms: [ReplicaIdentity: Int64] = [:]
+
     /// What the node has told brokers unasked; nil where nobody listens to that.
     package var notices: Notices?
 
@@ -49,6 +52,8 @@ package struct NameServerModel {
     var lastClusters = ClusterAnswer()
     /// Large registrations that wait for their answers, by connection; void once their broker has said something newer over another.
     var waitingRegistrations: [UInt64: (sender: [String?], isVoid: Bool)] = [:]
+    /// By `RemotingCommand.sender`.
+    var repetitions: [[String?]: Repetition] = [:]
     /// By connection: the settings before and after a change that waits for the disk.
     private var settingsWrites: [UInt64: (before: AnswerSettings, after: AnswerSettings)] = [:]
     private let inPlace = InPlace()
@@ -363,6 +368,8 @@ package struct NameServerModel {
             guard groups.learn({ rivals(in: $0).values.allSatisfy(yields) }) else { return false }
             groups.branch { group in
                 var group = group
+                // The copy may be later than the proof.
+                if broker.id == 0 { group.dropped = [:] }
                 let connection = group.live[place]?.connection ?? group.replaced[place]?.connection ?? 0
                 group.replaced[place] = connection == 0 ? nil : .init(connection: connection, counter: counter)
                 for other in rivals(in: group).keys.sorted() { group.remove(other) }

@@ -223,6 +223,65 @@ import Testing
         #expect(
             peer.noRoute(isRight: false) && peer.at(20).noRoute(isRight: false) && peer.at(40).noRoute(isRight: true))
     }
+
+    // MARK: Dropped topics
+
+    private static let withoutA: [String: Int32] = ["B": 8, "C": 8]
+
+    /// Brokers a and b have had topic A. Broker a has registered its table without it once, at 0 s.
+    private func afterDrop() -> Talk {
+        var talk = Talk()
+        talk.model.rules = HearsayRules(Hearsay(scan: .seconds(10)))
+        #expect(talk.register() == nil && talk.register(name: "b", "n:1", on: 9) == nil)
+        #expect(talk.register(topics: Self.withoutA, version: 2) == nil)
+        return talk
+    }
+
+    enum NoProof: CaseIterable { case tooSoon, otherConnection, otherVersion, incrementBetween, refusalBetween }
+
+    @Test("Only a repeated table closes a topic", arguments: NoProof.allCases) func noProof(flaw: NoProof) {
+        var talk = afterDrop().at(5)
+        if flaw == .incrementBetween { #expect(talk.register(topics: ["B": 8], version: 2) == nil) }
+        if flaw == .refusalBetween {
+            talk.tell(103, ["clusterName": "C", "brokerName": "a", "brokerAddr": "m:1", "bodyCrc32": "1"])
+        }
+        talk.now = flaw == .tooSoon ? 14 : 16
+        let (connection, version): (UInt64, Int64) = (flaw == .otherConnection ? 2 : 1, flaw == .otherVersion ? 3 : 2)
+        #expect(talk.register(on: connection, topics: Self.withoutA, version: version) == nil)
+        #expect(talk.at(17).permissions(beside: true) == [6])
+    }
+
+    @Test("A dropped topic is read-only beside a writable one, until it is named again") func proof() {
+        var talk = afterDrop().at(16)
+        #expect(talk.register(topics: Self.withoutA, version: 2) == nil)
+        talk.now = 17
+        #expect(talk.permissions(beside: true) == [4])
+        var (alone, registered) = (talk, talk)
+        alone.tell(104, ["clusterName": "C", "brokerName": "b", "brokerAddr": "n:1", "brokerId": "0"])
+        #expect(alone.permissions(beside: false) == [6])
+        #expect(registered.register(topics: ["A": 8], version: 3) == nil)
+        #expect(registered.permissions(beside: true) == [6])
+    }
+
+    @Test("A copy can leave a topic that only a peer was told, until it is deleted") func leftover() {
+        let hearsay = Hearsay(scan: .seconds(10))
+        var node = Talk()
+        node.model.rules = HearsayRules(hearsay)
+        var peer = node
+        #expect(peer.register() == nil && node.register(topics: Self.withoutA, version: 2) == nil)
+        #expect(node.route(.master, isRight: false))
+        node.model.rules?.copiedAt = hearsay.time
+        #expect(node.route(.master, isRight: true) && node.route(.master, queues: 9, isRight: false))
+        hearsay.time = node.at(1).instant
+        node.tell(216, ["topic": "A"])
+        #expect(node.route(.master, isRight: false))
+    }
+
+    @Test("A master yields to a learned one of a later term", arguments: [0, 1]) func learnedRival(term: Int64) {
+        var talk = Talk()
+        talk.model.learnedTerms = [ReplicaIdentity(cluster: "C", name: "a", id: 0, address: "n:1"): term]
+        #expect(talk.register() == nil && talk.route(.master, isRight: term == 0))
+    }
 }
 
 extension [Int64: String] {
@@ -305,6 +364,19 @@ private struct Talk {
             .response(
                 to: request, code: route == nil ? 17 : 0, remark: route == nil ? remark : nil,
                 body: route?.encoded(.standard) ?? []))
+    }
+
+    /// The permissions that broker a may have in the route, with or without the writable broker b.
+    func permissions(beside hasOther: Bool) -> [Int32] {
+        [4, 6].filter { permission in
+            var (copy, route) = (self, TopicRouteData())
+            for (name, address, perm) in [("a", "m:1", permission)] + (hasOther ? [("b", "n:1", 6)] : []) {
+                route.brokerDatas.append(
+                    BrokerData(cluster: "C", brokerName: name, brokerAddrs: [0: address], enableActingMaster: false))
+                route.queueDatas.append(QueueData(brokerName: name, readQueueNums: 8, writeQueueNums: 8, perm: perm))
+            }
+            return copy.sees(route) == nil
+        }
     }
 
     func noRoute(isRight: Bool) -> Bool {

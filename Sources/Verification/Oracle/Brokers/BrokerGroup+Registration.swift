@@ -100,6 +100,13 @@ extension BrokerGroup {
         return new.table.version.counter ?? .max < later.counter ?? .min
     }
 
+    /// The states after step 6 with a learned rival. The sender's own entry may stay or leave, because no route needs it.
+    func yielding(_ new: Registration) -> [BrokerGroup] {
+        var without = self
+        without.remove(new.place)
+        return [self, without]
+    }
+
     /// The state after a repeated registration of one topic that counts as a heartbeat; nil if it is no such repetition. Step 7
     /// refuses a kept broker only to protect its other topics, and here the group has none.
     func repeating(_ new: Registration, at now: Instant, _ settings: AnswerSettings) -> (
@@ -136,6 +143,7 @@ extension BrokerGroup {
     /// Step 10.
     private mutating func takeTopics(of new: Registration, isFirst: Bool, _ settings: AnswerSettings) {
         let known = live[new.place]
+        if !dropped.isEmpty { dropped = dropped.filter { !new.table.keys.contains($0.key) } }
         for mapping in new.table.mappings where (mapping.info.bname ?? new.name) == new.name {
             if isFirst || known?.version != new.table.version || mappings[mapping.topic] == nil {
                 (mappings[mapping.topic], repeatedMappings[mapping.topic]) = (mapping.info, nil)

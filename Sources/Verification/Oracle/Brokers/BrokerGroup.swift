@@ -91,6 +91,8 @@ struct BrokerGroup: Hashable {
     var live: [BrokerPlace: LiveBroker] = [:]
     /// `topicQueueTable`, by topic.
     var topics: [String: QueueData] = [:]
+    /// The topics that the present master is proven to have dropped, and from when on routes must show that.
+    var dropped: [String: Instant] = [:]
     /// Whether an operator has set the permissions of its topics, and the broker has not registered another table since.
     var hasSetPermissions = false
     /// `topicQueueMappingInfoTable`, by topic.
@@ -146,6 +148,7 @@ struct BrokerGroup: Hashable {
         }
         guard var group = data else { return }
         guard group.brokerAddrs.values.contains(place.address) else { return }
+        if group.brokerAddrs[0] == place.address { dropped = [:] }
         group.brokerAddrs = group.brokerAddrs.filter { $0.value != place.address }
         guard !group.brokerAddrs.isEmpty else {
             data = nil

@@ -113,7 +113,7 @@ package final class Simulation {
         }
         if let watch, options.cluster.mode >= .protect, options.cluster.hasShadows {
             let served = ServedRoutes(cluster)
-            slow.append(RestartChangesNoRoute(watch, served))
+            slow += [RestartChangesNoRoute(watch, served), DroppedTopicsClose(watch, served)]
         }
         slow += Self.oddInvariants(cluster, watch, answers)
         invariants = [afterChange, afterGossip, slow, afterAnything].flatMap { $0 }

@@ -75,3 +75,11 @@ struct Heartbeats {
 
     private func place(of entry: Entry) -> String { "\(entry.broker.name):\(entry.broker.id)" }
 }
+
+extension Heartbeats.Entry {
+    /// A broker that the node has from a peer, with its last heartbeat at any node.
+    init(learned broker: ReplicaIdentity, timeout: Int64, heartbeats: [String: Int64]) {
+        let sender = Wire.sender(broker.name, broker.address)
+        self.init(broker: broker, sender: sender, timeout: timeout, heardAt: heartbeats[sender] ?? 0)
+    }
+}

@@ -1,5 +1,7 @@
 import Basics
 import GossipCore
+import NameServerCore
+import NameServerNode
 
 /// Which brokers may stay beyond their timeouts, because the heartbeats of their whole cluster stopped together.
 final class Silences {
@@ -29,7 +31,12 @@ final class Silences {
     func update(_ node: SimulatedNode) {
         guard cluster.options.mode >= .protect, node.runs else { return }
         let (now, truth) = (cluster.world.time, cluster.truth!)
-        let all = truth.wire.received[node.index].entries.values.joined()
+        let learned = (node.node?.inspectTables { $0.learnedCount == 0 ? [] : $0.learned } ?? []).map {
+            Heartbeats.Entry(
+                learned: $0.summary.identity, timeout: $0.summary.timeoutMillis * 1_000_000,
+                heartbeats: truth.wire.heartbeats)
+        }
+        let all = truth.wire.received[node.index].entries.values.joined() + learned
         func heardAnywhereAt(_ entry: Heartbeats.Entry) -> Int64 { truth.wire.heartbeats[entry.sender] ?? 0 }
         lazy var listed = all.filter { $0.isListed(at: now) }
         for entry in all where entry.timeout > 0 && now + Self.look >= entry.heardAt + entry.timeout {

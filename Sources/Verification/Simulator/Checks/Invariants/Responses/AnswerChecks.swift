@@ -36,6 +36,8 @@ final class AnswerChecks: Invariant {
         var turn: UInt64?
         /// The last of the node's events that the model knows.
         var lastEvent: UInt64 = 0
+        /// The revision of the tables whose learned brokers the model knows.
+        var revision: UInt64?
         /// True time when it last served a learned broker.
         var learnedAt = Int64.min / 2
         /// True time of the end of the last pause that the model knows.
@@ -87,6 +89,7 @@ final class AnswerChecks: Invariant {
         endTurn(node)
         noteEvents(at: cluster.nodes[node])
         lives[node]?.turn = stream.id
+        noteLearnedTerms(at: cluster.nodes[node])
         prepare(node).received(bytes, on: stream.id)
     }
 
@@ -116,6 +119,16 @@ final class AnswerChecks: Invariant {
         var settings = AnswerSettings()
         settings.take(Array(properties.text.utf8))
         life.oracle.model.reload(settings)
+    }
+
+    private func noteLearnedTerms(at node: SimulatedNode) {
+        guard let life = lives[node.index], let server = node.node else { return }
+        server.inspectTables { tables in
+            guard life.revision != tables.revision else { return }
+            life.revision = tables.revision
+            let terms = tables.learned.map { ($0.summary.identity, $0.summary.version.stateVersion) }
+            life.oracle.model.learnedTerms = Dictionary(terms) { $1 }
+        }
     }
 
     /// Reports expiries and learned brokers to the model. No request shows when they happen.
@@ -179,6 +192,7 @@ final class AnswerChecks: Invariant {
         server.onNotice = { [host = node.host] in notices.add($1, to: $0, at: host.now) }
         model.patience = { [unowned self, unowned node] in patience(for: $0, at: node) }
         if cluster.options.mode >= .protect { model.rules = HearsayRules(hearsay) }
+        model.rules?.heartbeat = cluster.options.heartbeat
         lives[node.index] = Life(number: node.starts, oracle: NodeOracle(model), questioner: questioner)
     }
 
@@ -193,13 +207,15 @@ final class AnswerChecks: Invariant {
             }
                 ?? (cluster.nodes[node].waited <= .nanoseconds(cluster.provisionalLimit(of: timeout)))
         }
+        hearsay.waitsForCluster = { [unowned cluster] in cluster.truth.silences.mayKeep($0, $1, at: cluster.nodes[node])
+        }
         notePause(of: cluster.nodes[node], life)
         life.oracle.model.awaitsBrokers = awaitsBrokers(cluster.nodes[node])
         guard var rules = life.oracle.model.rules else { return life.oracle }
         let uptime = cluster.nodes[node].waited
         let state = cluster.nodes[node].node?.inspectGossip { $0.state }
         rules.mayBeWarming = uptime < warmUp && state == .warming
-        // Topics that were handed over stay until their broker can have named them all itself.
+        // What was handed over shows until its broker can have named all its topics itself.
         // A node that stood still meanwhile reads its sockets before it lets them go, and then that time begins.
         let (host, handedOver) = (cluster.nodes[node].host.index, warmUp + cluster.options.timeout)
         let stoodEarly =
@@ -216,6 +232,9 @@ final class AnswerChecks: Invariant {
         rules.mayLearn =
             cluster.options.mode == .replicate || uptime < handedOver || isWaking
             || cluster.world.time - life.learnedAt - frozen < handedOver.wholeNanoseconds
+        if uptime < warmUp || state == .warming || life.learnedAt == cluster.world.time {
+            rules.copiedAt = hearsay.time
+        }
         rules.noteWhatMayBeInherited()
         rules.pauses = life.oracle.model.pauses
         // One that stops tells only its peers so.

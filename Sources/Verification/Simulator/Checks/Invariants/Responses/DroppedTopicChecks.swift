@@ -1,0 +1,86 @@
+import Basics
+import BrokerAgent
+import GossipCore
+import NameServerCore
+import NameServerNode
+import Remoting
+
+/// 44: in `protect` and `replicate`, producers are not sent to a topic that its master has dropped, unless nobody else takes their sends.
+///
+/// The oracle checks the instant at a node that has the proof, and that no queues close without one. This check goes by what the
+/// brokers really have, so it also covers a node that has only learned the master.
+final class DroppedTopicsClose: GossipCheck, Invariant {
+    let number = 44
+    let name = "dropped topics take no sends"
+    private let served: ServedRoutes
+    /// By the numbers of a node and a master: the first and the last registration of its present table, in true time.
+    private var runs: [[Int]: ClosedRange<Int64>] = [:]
+    private var proven = Lasting()
+
+    /// A registration that is read so long after a change or a fault was sent after it.
+    private static let underWay: Int64 = 1_000_000_000
+    /// A copy has 10 s, and one that was lost is requested again after 20 s.
+    private static let copying: Int64 = 30_000_000_000
+
+    init(_ watch: GossipWatch, _ served: ServedRoutes) {
+        self.served = served
+        super.init(watch)
+    }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        served.update()
+        for master in cluster.brokers where master.brokerID == 0 && !master.dropped.isEmpty {
+            let provers = cluster.nodes.filter { hasProof(of: master, at: $0) }
+            let others = cluster.nodes.filter { node in !provers.contains { $0 === node } }
+            let isCopied =
+                watch.calm.duration > 0 && provers.count >= max(1, cluster.nodes[0].witnessCount)
+                && others.allSatisfy { cluster.truth.views[$0.index][master.index].token == nil }
+            let areAllDue = proven.note(master.index, isCopied, at: watch.time) > Self.copying
+            for node in provers + (areAllDue ? others : []) {
+                if let text = openQueues(of: master, at: node) { return text }
+            }
+        }
+        return nil
+    }
+
+    /// Whether the node has read the master's present table for half a period, while nothing disturbed the two.
+    private func hasProof(of master: SimulatedBroker, at node: SimulatedNode) -> Bool {
+        let (cluster, key) = (watch.cluster, [node.index, master.index])
+        let (wire, resumedAt) = (cluster.truth.wire[node, master], cluster.truth.resumedAt)
+        let known = runs.removeValue(forKey: key)
+        guard node.runs, master.isUp, wire.isRegistrationOpen, let last = wire.registeredAt,
+            let sound = cluster.world.soundSince(node.host, master.host)
+        else { return false }
+        let change = max(
+            master.topicsChangedAt, master.startedAt, node.startedAt, sound, wire.registrationClosedAt,
+            resumedAt[node.host.index], resumedAt[master.host.index])
+        guard last > change + Self.underWay else { return false }
+        let first = known.flatMap { $0.lowerBound > change ? $0.lowerBound : nil } ?? last
+        runs[key] = first...last
+        // The run of the look before, because a large registration is applied in steps.
+        return known?.lowerBound == first
+            && known?.upperBound ?? 0 > first + (cluster.options.heartbeat / 2).wholeNanoseconds + Self.underWay
+    }
+
+    private func openQueues(of master: SimulatedBroker, at node: SimulatedNode) -> String? {
+        let (cluster, name) = (watch.cluster, master.replica.name)
+        for topic in master.dropped.keys.sorted()
+        where master.topics[topic] == nil && !cluster.administrator.registeredTopics.contains(topic) {
+            let writable = served.routes[node.index]?[topic]?.writableGroups ?? []
+            guard writable.contains(name) else { continue }
+            let taker = cluster.brokers.first {
+                $0.brokerID == 0 && writable.contains($0.replica.name) && $0.topics[topic] != nil
+                    && node.servesMaster(of: $0.replica.name) && !node.isDrained($0.replica.name)
+            }
+            guard let taker else { continue }
+            return
+                "\(node.host.name) sends producers of \(topic) to \(name), which dropped it at "
+                + "\(seconds(master.dropped[topic] ?? 0)), although \(taker.replica.name) takes sends"
+        }
+        return nil
+    }
+}
+
+extension SimulatedNode {
+    fileprivate var witnessCount: Int { startedWith?.gossip?.settings.witnesses ?? 1 }
+}
