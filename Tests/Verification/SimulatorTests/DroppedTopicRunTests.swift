@@ -36,7 +36,9 @@ import Testing
             }
         }
         #expect(Simulation(options).run().violation == nil)
-        #expect(permissions == [6, 6, 6] + Array(repeating: story == .allMastersDropIt ? 6 : 4, count: 3))
+        // In protect, a master that the node cannot reach takes no sends anyway.
+        let first: Int32 = story == .masterIsOnlyLearned && mode == .protect ? 4 : 6
+        #expect(permissions == [first, 6, 6] + Array(repeating: story == .allMastersDropIt ? 6 : 4, count: 3))
     }
 
     private static func permission(at node: SimulatedNode) -> Int32? {

@@ -59,7 +59,11 @@ extension SimulatedNode {
     }
 
     /// All that it serves by hearsay, or of one group.
-    func learnedRegistrations(of name: String? = nil) -> [(replica: ReplicaIdentity, content: Registered)] {
+    ///
+    /// - Parameter withMarks: adds the topics that the group has beyond the registration, and the marks of all.
+    func learnedRegistrations(of name: String? = nil, withMarks: Bool = false) -> [(
+        replica: ReplicaIdentity, content: Registered
+    )] {
         var all: [(ReplicaIdentity, Registered)] = []
         node?.inspectTables { tables in
             var next: UInt64 = 0
@@ -67,7 +71,7 @@ extension SimulatedNode {
                 next = served.number + 1
                 guard served.token == nil, name == nil || served.summary.identity.name == name else { continue }
                 var image = ByteWriter()
-                tables.encodeServedImages(of: [served.number], into: &image)
+                tables.encodeServedImages(of: [served.number], withMarks: withMarks, into: &image)
                 all.append((served.summary.identity, Registered(served.summary, image: image)))
             }
         }

@@ -143,7 +143,9 @@ final class FrameChecks: GossipChecks, Invariant {
                 !broker.dropped.isEmpty
             else { continue }
             var names: [String] = []
-            images.forEachTopic(of: place) { name, _ in names.append(String(decoding: name, as: UTF8.self)) }
+            images.forEachTopic(of: place) { name, topic in
+                if !topic.marks.isExtra { names.append(String(decoding: name, as: UTF8.self)) }
+            }
             // What an operator has put there is no residue.
             for name in names where !watch.cluster.administrator.registeredTopics.contains(name) {
                 guard let drop = broker.dropped[name], broker.topics[name] == nil else { continue }

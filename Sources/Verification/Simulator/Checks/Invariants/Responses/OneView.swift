@@ -57,7 +57,7 @@ final class OneView: Invariant {
             return "901 and 106 differ on \(name)"
         }
         if let text = served(all, node) ?? clusters(all, asker) { return text }
-        let learned = node.learnedRegistrations(of: name)
+        let learned = node.learnedRegistrations(of: name, withMarks: true)
         let broker = cluster.brokers.first { $0.replica.name == name }
         // Clients ask for the first, so its route is kept.
         let topics = learned.first?.content.topics.keys.sorted() ?? []
@@ -170,11 +170,13 @@ final class OneView: Invariant {
         let firstHand = node.heardVersions.keys.filter { $0.name == group.brokerName }
         guard let (replica, master) = learned.first(where: { $0.replica.id == 0 }),
             group.brokerAddrs[0] == replica.address, !firstHand.contains(replica),
-            firstHand.isEmpty || master.topics[topic] != nil
+            firstHand.isEmpty || master.topics[topic]?.marks.isExtra == false
         else { return nil }
         if firstHand.isEmpty, group.zoneName != master.fields.zone {
             return "\(group.brokerName) is not in the zone that was learned"
         }
+        // Invariants 32 and 44 judge the write bit of a dropped topic.
+        let bits = master.topics[topic]?.marks.presence == .dropped ? PermissionBits.write : bits
         let shown = queues.map {
             ImageTopic(
                 readQueues: $0.readQueueNums, writeQueues: $0.writeQueueNums, permission: $0.perm | bits,
@@ -182,6 +184,7 @@ final class OneView: Invariant {
         }
         var registered = master.topics[topic]
         registered?.permission |= bits
+        registered?.marks = TopicMarks()
         return shown == registered ? nil : "\(group.brokerName) is not as it was learned"
     }
 
