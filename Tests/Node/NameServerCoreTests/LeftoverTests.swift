@@ -130,6 +130,17 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         #expect(node.writers("Orders") == "AB")
     }
 
+    @Test func aMasterThatMissesItsShortTimeoutReturnsWithTheMark() {
+        let (node, table) = (start(), reduced.with { $0.timeoutMillis = 40_000 })
+        repeatTable(table, at: node)
+        node.pass(.seconds(41))
+        node.register(masterB, from: 9)
+        node.scan()
+        #expect(node.writers("Orders") == "B")
+        _ = node.call(RequestCode.brokerHeartbeat, ["clusterName": "C", "brokerAddr": "10.0.0.1:10911"])
+        #expect(node.writers("Orders") == "aB")
+    }
+
     @Test(arguments: [("1", "aB"), ("1 force", "Ab")]) func theLastBrokerStaysWritable(mark: String, expected: String) {
         let node = start()
         repeatTable(at: node)

@@ -245,6 +245,9 @@ extension BrokerRegistry {
         firstHand?.recount(step.live, tables)
         firstHand?.report(step.live, tables, &directives)
         guard standing.contributesTopics else { return }
+        for topic in broker.dropped.compactMap({ $0.withBytes { tables.topic(named: $0) } }) {
+            tables.markDropped(topic, in: names.group)
+        }
         resumeOrder(ofLapsed: broker.request.identity)
         if broker.isAdministered { firstHand?.markAdministered(names.group) }
         for topic in broker.added.compactMap({ $0.withBytes { tables.topic(named: $0) } }) {

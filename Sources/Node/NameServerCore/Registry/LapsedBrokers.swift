@@ -14,6 +14,8 @@ struct LapsedBroker {
     fileprivate(set) var isAdministered: Bool
     /// The topics that 217 has added.
     let added: [String]
+    /// The topics of `body` that its master had proved to lack.
+    private(set) var dropped: [String] = []
     let registeredAt: Instant
     /// When the default timeout ends.
     let keptUntil: Instant
@@ -41,6 +43,7 @@ struct LapsedBroker {
                 perm: queues.permission)
             (config.topicSysFlag, config.order) = (queues.systemFlag, tables.topics.ordered.contains(id))
             body.append(config, named: name)
+            if queues.settings.isDropped { dropped.append(name) }
             for mapping in tables.topics.mappings[id] ?? [] where mapping.owner == entry.key.group {
                 body.mappingInfos.append(TopicQueueMapping(topic: name, info: mapping.info))
             }
