@@ -84,7 +84,7 @@ package final class Hearsay {
 
     /// Some node has the proof that this is the whole table of the group's master.
     func noteWhole(_ table: RegisteredTable, of name: String) {
-        dropped[name, default: []].formUnion(registered[name]?.subtracting(table.keys) ?? [])
+        dropped[name, default: []].formUnion((registered[name] ?? []).union(added[name] ?? []).subtracting(table.keys))
     }
 
     func wasAdded(_ topic: String, to name: String) -> Bool { added[name]?.contains(topic) == true }

@@ -76,7 +76,8 @@ extension NameServerModel {
         guard exists || known.count == route.queueDatas.count else { return }
         for queues in known {
             note(queues.brokerName, holds: topic)
-
+            // A broker may send this request in place of a registration.
+            repetitions = repetitions.filter { !$0.key.contains(queues.brokerName) }
             withGroup(queues.brokerName) { groups in
                 groups.change { group in
                     guard group.data != nil else { return }

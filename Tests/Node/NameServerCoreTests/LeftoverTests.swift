@@ -221,6 +221,27 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         expectSameRoutes(node, source)
     }
 
+    @Test(arguments: [false, true]) func aSlaveOfVersion4HasThoseOfItsLostMaster(registersFirst: Bool) {
+        let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
+        source.register(whole)
+        source.register(.slave(), from: 2)
+        source.unregister()
+        if registersFirst { node.register(.slave(), from: 2) }
+        node.takeHandover(from: source)
+        expectSameRoutes(node, source)
+        node.register(.slave(), from: 2)
+        expectSameRoutes(node, source)
+        #expect(node.routeData("Orders")?.queueDatas.count == 1)
+    }
+
+    @Test func anOperatorsNumberOfQueuesOutlastsTheRegistration() {
+        let (source, node) = (start(), CoreNode.protecting())
+        source.putTopic("Orders", on: "broker-a")
+        node.takeHandover(from: source)
+        for node in [source, node] { repeatTable(whole, at: node) }
+        expectSameRoutes(node, source)
+    }
+
     @Test func theDigestOfTheMarksChangesWithThem() throws {
         let node = start()
         let token = try #require(node.token())

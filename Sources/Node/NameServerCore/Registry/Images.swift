@@ -10,9 +10,9 @@ import Basics
 extension BrokerRegistry {
     /// - Parameter withChanges: applies the changes of operators.
     func encodeImage(of replica: ReplicaToken, withChanges: Bool, withMarks: Bool, into encoder: inout ImageEncoder) {
-        guard let live = tables.live.inUse(replica), let image = tables.live[live].topics.image else {
-            return encoder.beginReplica(topics: 0)
-        }
+        guard let live = tables.live.inUse(replica) else { return encoder.beginReplica(topics: 0) }
+        let image = tables.live[live].topics.image
+        let count = image?.values.count ?? 0
         var changed: [TopicID: ImageTopic] = [:]
         var deleted: Set<TopicID> = []
         var added: [(id: TopicID, topic: ImageTopic)] = []
@@ -24,7 +24,7 @@ extension BrokerRegistry {
             }
         }
         let leftovers = withMarks ? leftovers(of: live) : Leftovers()
-        added += leftovers.extra.prefix(max(0, ImageLimits.topics - image.values.count - added.count))
+        added += leftovers.extra.prefix(max(0, ImageLimits.topics - count - added.count))
         func add(_ id: TopicID, _ topic: ImageTopic) {
             var topic = topic
             if withMarks {
@@ -34,11 +34,13 @@ extension BrokerRegistry {
             }
             encoder.add(topic, number: id.number, name: tables.names.topics.bytes(of: id))
         }
-        encoder.beginReplica(topics: image.values.count - deleted.count + added.count)
+        encoder.beginReplica(topics: count - deleted.count + added.count)
         tables.live[live].topics.forEachInImage { id, value in
             if !deleted.contains(id) { add(id, changed[id] ?? value) }
         }
-        for (id, mapping) in image.mappings where !deleted.contains(id) { encoder.add(mapping, number: id.number) }
+        for (id, mapping) in image?.mappings ?? [:] where !deleted.contains(id) {
+            encoder.add(mapping, number: id.number)
+        }
         for (id, topic) in added { add(id, topic) }
     }
 

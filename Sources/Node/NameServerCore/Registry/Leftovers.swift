@@ -32,7 +32,7 @@ struct TopicSet {
     }
 }
 
-/// What the image of a group's topic source carries beyond its registration.
+/// What one image of a group carries beyond its registration.
 struct Leftovers {
     /// The group's topics that the image lacks, by number.
     var extra: [(id: TopicID, topic: ImageTopic)] = []
@@ -123,10 +123,13 @@ extension BrokerRegistry {
 
     // MARK: To other nodes
 
-    /// Empty unless the replica supplies its group's topics.
+    /// Empty unless the replica supplies its group's topics. If none does, as after the master of a 4.x slave has left, they go
+    /// with the replica that has the smallest id.
     func leftovers(of live: LiveID) -> Leftovers {
         let group = tables.live[live].key.group
-        guard tables.groups.exists(group), tables.topicSource(of: group) == live else { return Leftovers() }
+        guard tables.groups.exists(group), let first = tables.groups[group].slots.first,
+            tables.topicSource(of: group) ?? tables.live(of: first, in: group) == live
+        else { return Leftovers() }
         var leftovers = Leftovers()
         if tables.live[live].registered.brokerID == 0 {
             for topic in unregisteredTopics(in: group, of: .firstHand(live)) {
@@ -134,10 +137,11 @@ extension BrokerRegistry {
             }
         }
         for topic in droppedTopics(of: group) { leftovers.presence[topic] = .dropped }
-        guard firstHand?.residueCount(of: live, tables) ?? 0 > 0 else { return leftovers }
+        let (record, contributes) = (tables.live[live].topics, tables.live[live].applied.contributes)
+        if contributes, firstHand?.residueCount(of: live, tables) == 0 { return leftovers }
         // A handover has the additions of 217 as changes of operators.
-        let added = firstHand?.unregisteredAdditions(to: group, tables) ?? []
-        for id in topics(of: group, outside: tables.live[live].topics.ids).subtracting(added).sorted() {
+        let added = contributes ? firstHand?.unregisteredAdditions(to: group, tables) ?? [] : []
+        for id in topics(of: group, outside: record.image == nil ? [] : record.ids).subtracting(added).sorted() {
             guard let entry = tables.topics.entry(of: group, in: id),
                 ImageLimits.nameBytes.contains(tables.names.topics.bytes(of: id).count)
             else { continue }

@@ -124,9 +124,9 @@ extension BrokerRegistry {
         editOrder(of: broker.name) { $0.topics = $0.lapsed[broker] ?? $0.topics }
     }
 
-    /// A learned master that registers here under the same DataVersion keeps the permissions that an operator has set, as it would
-    /// if this node had not restarted. The handed-over permissions also show the order.
-    mutating func inheritPermissions(of id: LearnedID, by live: LiveID) {
+    /// A learned master that registers here under the same DataVersion keeps the permissions and the numbers of queues that an
+    /// operator has set, as it would if this node had not restarted. The handed-over permissions also show the order.
+    mutating func inheritChanges(of id: LearnedID, by live: LiveID) {
         let (group, identity) = (tables.live[live].key.group, learnedTable[id].identity)
         var order = tables.orders[identity.name] ?? PermissionOrder(grants: true)
         // A DataVersion can go back when a broker restarts, so an equal one alone does not show an order.
@@ -134,21 +134,22 @@ extension BrokerRegistry {
             learnedTable[id].replica.summary.version == RegistrationVersion(tables.live[live].applied.dataVersion)
         else { return }
         var inherited: Set<TopicID> = []
-        for place in learnedTable[id].places {
-            let queue = learnedTable[place]
+        for place in learnedTable[id].places where !learnedTable[place].topic.marks.isExtra {
+            let queues = learnedTable[place].settings
             guard let topic = tables.names.topics.lookup(learnedTable.topicNames.bytes(of: place.topic)),
-                var entry = tables.topics.entry(of: group, in: topic), entry.permission != queue.permission,
-                (entry.readQueues, entry.writeQueues) == (queue.topic.readQueues, queue.topic.writeQueues)
+                var entry = tables.topics.entry(of: group, in: topic)
             else { continue }
-            entry.permission = queue.permission
-            if entry.permission & PermissionBits.write == 0 { order.grants = false }
-            tables.put(entry, in: topic)
-            inherited.insert(topic)
+            if entry.permission != queues.permission {
+                if queues.permission & PermissionBits.write == 0 { order.grants = false }
+                inherited.insert(topic)
+            }
+            (entry.settings.readQueues, entry.settings.writeQueues) = (queues.readQueues, queues.writeQueues)
+            entry.permission = queues.permission
+            if tables.put(entry, in: topic) != .same { firstHand?.markAdministered(group) }
         }
         guard !inherited.isEmpty else { return }
         order.topics = inherited.union(order.topics ?? [])
         tables.setOrder(order, of: identity.name)
-        firstHand?.markAdministered(group)
     }
 
     /// Removes the records whose brokers have all left, or have registered since.

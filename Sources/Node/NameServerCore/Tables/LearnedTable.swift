@@ -80,7 +80,8 @@ struct LearnedGroup {
     struct Slot {
         var brokerID: Int64
         var replica: LearnedID
-        /// Whether it supplies the group's topics when it has the smallest id. A 5.x slave does, a 4.x slave does not.
+        /// Whether it supplies the group's topics when it has the smallest id. A 5.x slave does. A 4.x slave has only
+        /// those that a master has left to its group.
         var mayAct: Bool
     }
 
@@ -238,7 +239,7 @@ struct LearnedTable: ~Copyable {
         byAddress[identity.address, default: []].append(id)
         putQueues(of: id, image)
         let slot = LearnedGroup.Slot(
-            brokerID: identity.id, replica: id, mayAct: replica.summary.actingMaster != nil)
+            brokerID: identity.id, replica: id, mayAct: replica.summary.actingMaster != nil || image.count > 0)
         let slots = groups[group.index].slots
         let place = slots.firstIndex { identity.id < $0.brokerID } ?? slots.count
         groups[group.index].slots.insert(slot, at: place)

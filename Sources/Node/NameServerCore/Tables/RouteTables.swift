@@ -315,10 +315,10 @@ struct RouteTables: ~Copyable {
         return ids.count
     }
 
-    /// Records that the group's master has proved that it lacks the topic.
-    mutating func markDropped(_ id: TopicID, in group: GroupID) {
-        guard var entry = topics.entry(of: group, in: id) else { return }
-        entry.settings.isDropped = true
+    /// Records that the group's master has proved that it lacks the topic, or that a registration has named it again.
+    mutating func markDropped(_ id: TopicID, in group: GroupID, _ isDropped: Bool = true) {
+        guard var entry = topics.entry(of: group, in: id), entry.settings.isDropped != isDropped else { return }
+        entry.settings.isDropped = isDropped
         put(entry, in: id)
     }
 

@@ -35,7 +35,7 @@ extension BrokerRegistry {
 
     /// The entry of a replica that has registered here before its handover has arrived, if a copy can add topics to it.
     func earlyEntry(of replica: ReplicaIdentity) -> LiveID? {
-        guard let live = token(of: replica), tables.isInPlace(live), tables.contributesTopics(live),
+        guard let live = token(of: replica), tables.isInPlace(live),
             !properties.deleteTopicWithBrokerRegistration, learnedTable.entries(excludedBy: replica).isEmpty
         else { return nil }
         return live
@@ -51,10 +51,12 @@ extension BrokerRegistry {
         guard tables.live[live].applied.underWay == 0 else { return }
         // An order at this node is newer than the copy.
         if replica.summary.identity.id == 0, tables.orders[replica.summary.identity.name] == nil {
-            inheritPermissions(of: id, by: live)
+            inheritChanges(of: id, by: live)
             directives.append(.firstHand(.administered))
         }
-        if hasRegisteredAll(of: id, in: tables.live[live].key.group) { endGivingWay(id) }
+        if !tables.contributesTopics(live) || hasRegisteredAll(of: id, in: tables.live[live].key.group) {
+            endGivingWay(id)
+        }
     }
 
     private mutating func beginGivingWay(_ id: LearnedID, _ arrival: Arrival) {
@@ -68,7 +70,7 @@ extension BrokerRegistry {
         guard !learnedTable.isEmpty, let id = learnedTable.entryGivingWay(to: step.registration.request.identity) else {
             return
         }
-        if step.registration.request.brokerID == 0 { inheritPermissions(of: id, by: step.live) }
+        if step.registration.request.brokerID == 0 { inheritChanges(of: id, by: step.live) }
         // With this setting a registration is the whole table, and removes all other topics of its group.
         if properties.deleteTopicWithBrokerRegistration, step.body.mappingInfos.isEmpty {
             learnedTable.remove(id, &tables)

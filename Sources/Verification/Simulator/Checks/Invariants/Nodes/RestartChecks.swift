@@ -7,7 +7,7 @@ import Remoting
 
 /// 43: a restarted node gives the routes of its peers, with the same addresses, queues and permissions.
 ///
-/// The exceptions are those of docs/operations.md, "Restart a node". Each is decided from what has happened, not from the node's state.
+/// The exceptions are those of docs/operations.md, "Routes after a restart". Each is decided from what has happened, not from the node's state.
 final class RestartChangesNoRoute: GossipCheck, Invariant {
     let number = 43
     let name = "a restart changes no route"
@@ -132,6 +132,12 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         return brokers.isEmpty || life.disputed.contains(queues) || parts.contains { $0 != parts[0] }
             || brokers.contains { wasPartitioned($0, life, node) || isInTransit(queues.topic, of: $0, life, node) }
             || hasMissedCommand(queues, node)
+            || parts[0]?.queueDatas.isEmpty == true && isOfSlave(queues.topic, brokers)
+    }
+
+    /// Whether a slave can have brought the topic, by registering before its master.
+    private func isOfSlave(_ topic: String, _ brokers: [SimulatedBroker]) -> Bool {
+        brokers.contains { $0.brokerID != 0 && ($0.topics[topic] != nil || $0.dropped[topic] != nil) }
     }
 
     private func isSound(_ first: Host, _ second: Host, since time: Int64) -> Bool {

@@ -37,7 +37,7 @@ final class RoutingRules: Invariant {
             let wrong =
                 drains(answer.route, server.drainMarks) ?? order(answer.route, server)
                 ?? exclusion(answer.route, of: topic, excluded, node, server)
-                ?? (place == .outside ? view(answer, inside: inside, excluded, node, cluster) : nil)
+                ?? (place == .outside ? view(answer, of: topic, inside: inside, excluded, node, cluster) : nil)
             if let wrong { return "\(node.host.name), route of \(topic) \(place): \(wrong)" }
         }
         return nil
@@ -123,7 +123,8 @@ final class RoutingRules: Invariant {
 
     /// A view has the route of the main port with outer addresses. It omits brokers without one, and the slaves of such a master.
     private func view(
-        _ answer: RouteAnswer, inside: RouteAnswer, _ excluded: [String: Set<String>], _ node: SimulatedNode,
+        _ answer: RouteAnswer, of topic: String, inside: RouteAnswer, _ excluded: [String: Set<String>],
+        _ node: SimulatedNode,
         _ cluster: Cluster
     ) -> String? {
         let (route, main) = (answer.route, inside.route)
@@ -168,8 +169,11 @@ final class RoutingRules: Invariant {
         else { return "has \(route.brokerDatas), must have \(expected)" }
         for (queues, group) in zip(route.queueDatas, route.brokerDatas) where !differing.contains(group.brokerName) {
             var same = main.queueDatas.first { $0.brokerName == group.brokerName }
-            // The view may lack the other brokers, and then a drained one is the last.
-            if node.isDrained(group.brokerName) || node.excludesMaster(of: group.brokerName) {
+            // The view may lack the other brokers, and then a drained one is the last, or one that has dropped the topic.
+            let hasDropped = cluster.allBrokers.contains {
+                $0.replica.name == group.brokerName && ($0.dropped[topic] != nil || $0.topics[topic] == nil)
+            }
+            if hasDropped || node.isDrained(group.brokerName) || node.excludesMaster(of: group.brokerName) {
                 same?.perm |= queues.perm & PermissionBits.write
             }
             if queues != same { return "\(group.brokerName) has other queues than at the main port" }
