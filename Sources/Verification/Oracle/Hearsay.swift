@@ -42,6 +42,8 @@ package final class Hearsay {
     private var registered: [String: Set<String>] = [:]
     private var added: [String: Set<String>] = [:]
     private var dropped: [String: Set<String>] = [:]
+    /// The brokers at which request 217 has changed a registered topic.
+    fileprivate var resized: Set<String> = []
     private var lastTables: [String: RegisteredTable] = [:]
 
     /// How much longer than its timeout the last word of a broker may count: a scan, and a second for clocks that differ.
@@ -80,6 +82,7 @@ package final class Hearsay {
     func noteAdded(_ said: QueueData, of topic: String) {
         note(said, of: topic, at: said.brokerName)
         added[said.brokerName, default: []].insert(topic)
+        if registered[said.brokerName]?.contains(topic) == true { resized.insert(said.brokerName) }
     }
 
     /// Some node has the proof that this is the whole table of the group's master.
@@ -210,7 +213,7 @@ package struct HearsayRules {
     package var mayBeWarming = false
     /// `gateUnknownTopics`, at a node that says that it is not ready: it refuses what it would deny.
     package var mayGate = false
-    /// The brokers whose permissions an operator had set somewhere while this node could learn them. It may have inherited those.
+    /// The brokers whose permissions or queues an operator had set somewhere while this node could learn them. It may have inherited those.
     package var inherited: Set<String> = []
     /// `NameServerModel.pauses`: a heartbeat that waited in a socket is as old as the pause.
     package var pauses: [ClosedRange<Instant>] = []
@@ -226,7 +229,9 @@ package struct HearsayRules {
     package init(_ hearsay: Hearsay) { self.hearsay = hearsay }
 
     /// Call it after every change of `mayLearn`.
-    package mutating func noteWhatMayBeInherited() { if mayLearn { inherited.formUnion(hearsay.administered) } }
+    package mutating func noteWhatMayBeInherited() {
+        if mayLearn { inherited.formUnion(hearsay.administered.union(hearsay.resized)) }
+    }
 
     mutating func noteDeletion(of topic: String) { deletedAt[topic] = hearsay.time }
 

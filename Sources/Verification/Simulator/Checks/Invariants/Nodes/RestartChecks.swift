@@ -131,8 +131,15 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         // No facts are kept of the brokers that change their identity.
         return brokers.isEmpty || life.disputed.contains(queues) || parts.contains { $0 != parts[0] }
             || brokers.contains { wasPartitioned($0, life, node) || isInTransit(queues.topic, of: $0, life, node) }
-            || hasMissedCommand(queues, node)
+            || brokers.contains { hasFailedUnprobed($0, node) } || hasMissedCommand(queues, node)
             || parts[0]?.queueDatas.isEmpty == true && isOfSlave(queues.topic, brokers)
+    }
+
+    /// Whether the broker has failed without a probe that shows it, and its first registration here is not long overdue.
+    private func hasFailedUnprobed(_ broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
+        let wire = cluster.truth.wire[node, broker]
+        return (!broker.isUp || broker.host.pause != nil) && wire.answeredAt == nil && wire.handedOverSilence == nil
+            && watch.time - node.startedAt <= handover + (cluster.options.timeout * 5 / 16).wholeNanoseconds
     }
 
     /// Whether a slave can have brought the topic, by registering before its master.
