@@ -309,7 +309,8 @@ package struct HearsayRules {
             isSlavesOwn || hearsay.allows(permission: queues.perm, of: topic, by: name)
         else { return false }
         return group.topics[topic].map(Hearsay.withoutPermission) == Hearsay.withoutPermission(queues)
-            || mayLearn && hearsay.hasRegistered(queues, of: topic, by: name)
+            || (mayLearn || inherited.contains(name) && hearsay.wasAdded(topic, to: name))
+                && hearsay.hasRegistered(queues, of: topic, by: name)
             || allows(leftover: queues, of: topic, in: group)
     }
 

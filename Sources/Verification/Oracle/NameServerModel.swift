@@ -350,7 +350,8 @@ package struct NameServerModel {
 
     /// The node reports that it has learned a broker. That replaces the first-hand entries with its id or its address.
     ///
-    /// - Throws: if such an entry is not late, has a higher `stateVersion`, or is not older than the learned registration.
+    /// - Throws: if such an entry is not late, has a higher `stateVersion`, or is not older than the learned registration. One at
+    ///   another address with a lower `stateVersion` always yields.
     package mutating func learned(
         _ broker: ReplicaIdentity, stateVersion: Int64, counter: Int64? = nil, at now: Instant
     ) throws(Complaint) {
@@ -360,12 +361,16 @@ package struct NameServerModel {
         func rivals(in group: BrokerGroup) -> [BrokerPlace: LiveBroker] {
             group.live.filter { other, _ in group.id(at: other).map { $0 == broker.id || other == place } ?? false }
         }
-        func yields(_ entry: LiveBroker) -> Bool {
-            now - entry.sentAt(pauses) >= entry.timeout / 4 && entry.version.stateVersion <= stateVersion
-                && hearsay?.hasRegistered(broker, after: entry.registeredAt) == true
+        func yields(_ other: BrokerPlace, _ entry: LiveBroker) -> Bool {
+            let isDeposed =
+                other.address != place.address && other.cluster == place.cluster
+                && entry.version.stateVersion < stateVersion
+            return isDeposed
+                || now - entry.sentAt(pauses) >= entry.timeout / 4 && entry.version.stateVersion <= stateVersion
+                    && hearsay?.hasRegistered(broker, after: entry.registeredAt) == true
         }
         let isAllowed = withGroup(broker.name) { groups in
-            guard groups.learn({ rivals(in: $0).values.allSatisfy(yields) }) else { return false }
+            guard groups.learn({ rivals(in: $0).allSatisfy(yields) }) else { return false }
             groups.branch { group in
                 var group = group
                 // The copy may be later than the proof.

@@ -131,15 +131,41 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         // No facts are kept of the brokers that change their identity.
         return brokers.isEmpty || life.disputed.contains(queues) || parts.contains { $0 != parts[0] }
             || brokers.contains { wasPartitioned($0, life, node) || isInTransit(queues.topic, of: $0, life, node) }
-            || brokers.contains { hasFailedUnprobed($0, node) } || hasMissedCommand(queues, node)
+            || hasMissedCommand(queues, node) || mayDifferInValues(queues, brokers, parts[0], node)
             || parts[0]?.queueDatas.isEmpty == true && isOfSlave(queues.topic, brokers)
     }
 
-    /// Whether the broker has failed without a probe that shows it, and its first registration here is not long overdue.
-    private func hasFailedUnprobed(_ broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
-        let wire = cluster.truth.wire[node, broker]
-        return (!broker.isUp || broker.host.pause != nil) && wire.answeredAt == nil && wire.handedOverSilence == nil
-            && watch.time - node.startedAt <= handover + (cluster.options.timeout * 5 / 16).wholeNanoseconds
+    /// Whether the node has the peers' addresses and queues, and may have other numbers or another permission for them.
+    private func mayDifferInValues(
+        _ queues: Queues, _ brokers: [SimulatedBroker], _ theirs: TopicRouteData?, _ node: SimulatedNode
+    ) -> Bool {
+        guard let own = served.routes[node.index]?[queues.topic]?.part(of: queues.group),
+            let group = own.brokerDatas.first,
+            own.brokerDatas == theirs?.brokerDatas
+        else { return false }
+        let hasMaster = brokers.contains { $0.brokerID == 0 && $0.replica.address == group.brokerAddrs[0] }
+        return !hasMaster || brokers.contains { isUnprobedCopy($0) || hasEndedCommand(queues, $0, node) }
+    }
+
+    /// Whether some node has had neither a registration of the broker nor a regular answer of its port.
+    private func isUnprobedCopy(_ broker: SimulatedBroker) -> Bool {
+        cluster.nodes.contains {
+            let wire = cluster.truth.wire[$0, broker]
+            return wire.registeredAt == nil && (wire.answeredAt == nil || broker.deniesProbes)
+        }
+    }
+
+    /// Whether a command has changed these queues, and the broker has had a new DataVersion since the restart.
+    private func hasEndedCommand(_ queues: Queues, _ broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
+        broker.topicsChangedAt > node.startedAt
+            && cluster.administrator.deeds.contains {
+                switch $0.command {
+                case .wipeWritePermission(queues.group), .addWritePermission(queues.group),
+                    .registerTopic(queues.topic, queues.group, _):
+                    true
+                default: false
+                }
+            }
     }
 
     /// Whether a slave can have brought the topic, by registering before its master.
