@@ -209,7 +209,8 @@ final class BenchCluster {
                 node.learned[replica.summary.identity.name] = now
                 node.core.offerJudged(replica.summary.identity, isAdmitted: replica.usableUntil > now, now: now)
             }
-        case .evidence, .learnedEvidence, .lease, .state, .applyKeyValues, .forgotDeletions: break
+        case .lease(let identity, let state): if state.leaseEnd < now { node.core.learnedRemoved(identity, now: now) }
+        case .evidence, .learnedEvidence, .state, .applyKeyValues, .forgotDeletions: break
         }
     }
 

@@ -64,13 +64,14 @@ import Testing
     }
 
     /// Of seven hosts, it is the fourth that is silent.
-    @Test(arguments: [9, 40]) func itCountsTowardsAMassOutageAndIsRestoredByIt(silence: Int) {
+    @Test(arguments: [(9, true), (10, false), (40, false)])
+    func itCountsTowardsAMassOutageThatRestoresItOnlyIfItWasNotSuspect(silence: Int, isRestored: Bool) {
         let bench = bench(silentFor: silence)
         bench.handle(.handoverEnded)
         for number: UInt32 in 1...3 { bench.add(number, host: "silent-\(number)") }
         bench.answer { !$0.isLearned }
         bench.wait(.seconds(40))
-        #expect(bench.detector.isOutage && bench.detector.excluded.isEmpty)
+        #expect(bench.detector.isOutage && bench.detector.excluded == (isRestored ? [] : [Self.learned]))
     }
 
     @Test func itMakesNoOutageWhileTheOtherHostsAreStillToCome() {
@@ -79,9 +80,10 @@ import Testing
         let now = Instant.zero + .seconds(100)
         detector.handle(.added(Self.learned, host: "10.0.0.9"), now: now, effects: &effects)
         detector.handle(.broker(Self.learned, .silentAtPeer(since: now + .seconds(-40))), now: now, effects: &effects)
-        #expect(effects.contains(.exclude(Self.learned)))
+        let wasOutage = detector.isOutage
         detector.handle(.handoverEnded, now: now, effects: &effects)
-        #expect(effects.contains(.include(Self.learned)))
+        let isOutage = detector.isOutage
+        #expect(!wasOutage && isOutage)
     }
 
     @Test func itsSilenceIsHandedOnUnchanged() {

@@ -1,5 +1,6 @@
 import Basics
 import BrokerAgent
+import FailureDetector
 import GossipCore
 import NameServerCore
 import NameServerNode
@@ -131,6 +132,7 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         // No facts are kept of the brokers that change their identity.
         return brokers.isEmpty || life.disputed.contains(queues) || parts.contains { $0 != parts[0] }
             || brokers.contains { wasPartitioned($0, life, node) || isInTransit(queues.topic, of: $0, life, node) }
+            || brokers.contains { isSilentInOutage($0, life, node) }
             || hasMissedCommand(queues, node) || mayDifferInValues(queues, brokers, parts[0], node)
             || parts[0]?.queueDatas.isEmpty == true && isOfSlave(queues.topic, brokers)
     }
@@ -145,6 +147,13 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         else { return false }
         let hasMaster = brokers.contains { $0.brokerID == 0 && $0.replica.address == group.brokerAddrs[0] }
         return !hasMaster || brokers.contains { isUnprobedCopy($0) || hasEndedCommand(queues, $0, node) }
+    }
+
+    /// Whether the broker was handed over as silent, has given the node no sign, and stays at the peers because of a mass outage.
+    private func isSilentInOutage(_ broker: SimulatedBroker, _ life: Life, _ node: SimulatedNode) -> Bool {
+        let wire = cluster.truth.wire[node, broker]
+        return wire.handedOverSilence != nil && wire.sign == 0
+            && life.peers.contains { $0.node?.inspectTables { $0.detector.isOutage } == true }
     }
 
     /// Whether some node has had neither a registration of the broker nor a regular answer of its port.

@@ -142,13 +142,14 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
             let report = node.report(of: broker)
         else { return false }
         let wire = cluster.truth.wire[node, broker]
-        guard node.node?.inspectTables({ $0.detector.isOutage }) == false else { return false }
-        // A silence counts that all sources have handed over, if it began with the broker's end.
+        let isOutage = node.node?.inspectTables { $0.detector.isOutage } != false
+        // A silence counts that all sources have handed over, if it began with the broker's end. That of a suspect broker counts in an outage too.
         if wire.sign == 0, !wire.wasCopiedWithoutSilence, let since = wire.handedOverSilence,
             (stopped - Self.probing...stopped).contains(since)
         {
-            return true
+            return !isOutage || wire.handedOverAt ?? 0 > since + Self.suspect
         }
+        if isOutage { return false }
         // Silence counts if the port answered until the end. It counts from a later copy if no peer has had only heartbeats.
         // An answer that the network has held back beyond the end does not show that.
         let answeredAt = wire.answeredAt.flatMap { $0 < stopped + Self.probing ? $0 : nil }
@@ -166,7 +167,7 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
 }
 
 /// 31: while more than half of the hosts are silent nobody is excluded, and only then is exclusion suspended. The exception is a
-/// broker that was handed over as silent, until the node has its whole handover.
+/// broker that was handed over as silent, and has given the node no sign.
 final class OutageChecks: Invariant {
     let number = 31
     let name = "no exclusion in an outage"
@@ -187,8 +188,7 @@ final class OutageChecks: Invariant {
                 return cluster.world.time - (contact.answeredAt ?? 0) >= suspect.wholeNanoseconds
                     || !cluster.world.isSound(node.host, broker.host)
             }
-            let isWarming = node.node?.inspectGossip { $0.state == .warming } == true
-            let withoutSign = (isWarming ? cluster.allBrokers : []).compactMap { broker in
+            let withoutSign = cluster.allBrokers.compactMap { broker in
                 let contact = cluster.truth.wire[node, broker]
                 return contact.handedOverSilence != nil && contact.sign == 0 ? broker.replica.address : nil
             }
