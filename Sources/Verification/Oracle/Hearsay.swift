@@ -42,8 +42,6 @@ package final class Hearsay {
     private var registered: [String: Set<String>] = [:]
     private var added: [String: Set<String>] = [:]
     private var dropped: [String: Set<String>] = [:]
-    /// The brokers at which request 217 has changed a registered topic.
-    fileprivate var resized: Set<String> = []
     private var lastTables: [String: RegisteredTable] = [:]
 
     /// How much longer than its timeout the last word of a broker may count: a scan, and a second for clocks that differ.
@@ -82,7 +80,6 @@ package final class Hearsay {
     func noteAdded(_ said: QueueData, of topic: String) {
         note(said, of: topic, at: said.brokerName)
         added[said.brokerName, default: []].insert(topic)
-        if registered[said.brokerName]?.contains(topic) == true { resized.insert(said.brokerName) }
     }
 
     /// Some node has the proof that this is the whole table of the group's master.
@@ -213,7 +210,7 @@ package struct HearsayRules {
     package var mayBeWarming = false
     /// `gateUnknownTopics`, at a node that says that it is not ready: it refuses what it would deny.
     package var mayGate = false
-    /// The brokers whose permissions or queues an operator had set somewhere while this node could learn them. It may have inherited those.
+    /// The brokers whose permissions an operator had set somewhere while this node could learn them. It may have inherited those.
     package var inherited: Set<String> = []
     /// `NameServerModel.pauses`: a heartbeat that waited in a socket is as old as the pause.
     package var pauses: [ClosedRange<Instant>] = []
@@ -230,7 +227,7 @@ package struct HearsayRules {
 
     /// Call it after every change of `mayLearn`.
     package mutating func noteWhatMayBeInherited() {
-        if mayLearn { inherited.formUnion(hearsay.administered.union(hearsay.resized)) }
+        if mayLearn { inherited.formUnion(hearsay.administered) }
     }
 
     mutating func noteDeletion(of topic: String) { deletedAt[topic] = hearsay.time }
@@ -309,7 +306,7 @@ package struct HearsayRules {
             isSlavesOwn || hearsay.allows(permission: queues.perm, of: topic, by: name)
         else { return false }
         return group.topics[topic].map(Hearsay.withoutPermission) == Hearsay.withoutPermission(queues)
-            || (mayLearn || inherited.contains(name) && hearsay.wasAdded(topic, to: name))
+            || mayLearn
                 && hearsay.hasRegistered(queues, of: topic, by: name)
             || allows(leftover: queues, of: topic, in: group)
     }

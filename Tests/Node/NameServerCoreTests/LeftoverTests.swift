@@ -234,14 +234,6 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         #expect(node.routeData("Orders")?.queueDatas.count == 1)
     }
 
-    @Test func anOperatorsNumberOfQueuesOutlastsTheRegistration() {
-        let (source, node) = (start(), CoreNode.protecting())
-        source.putTopic("Orders", on: "broker-a")
-        node.takeHandover(from: source)
-        for node in [source, node] { repeatTable(whole, at: node) }
-        expectSameRoutes(node, source)
-    }
-
     @Test func theDigestOfTheMarksChangesWithThem() throws {
         let node = start()
         let token = try #require(node.token())

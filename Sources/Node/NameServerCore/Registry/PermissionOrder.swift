@@ -124,8 +124,8 @@ extension BrokerRegistry {
         editOrder(of: broker.name) { $0.topics = $0.lapsed[broker] ?? $0.topics }
     }
 
-    /// A learned master that registers here under the same DataVersion keeps the permissions and the numbers of queues that an
-    /// operator has set, as it would if this node had not restarted. The handed-over permissions also show the order.
+    /// A learned master that registers here under the same DataVersion keeps the permissions that an operator has set, as it would
+    /// if this node had not restarted. The handed-over permissions also show the order.
     mutating func inheritChanges(of id: LearnedID, by live: LiveID) {
         let (group, identity) = (tables.live[live].key.group, learnedTable[id].identity)
         var order = tables.orders[identity.name] ?? PermissionOrder(grants: true)
@@ -137,19 +137,18 @@ extension BrokerRegistry {
         for place in learnedTable[id].places where !learnedTable[place].topic.marks.isExtra {
             let queues = learnedTable[place].settings
             guard let topic = tables.names.topics.lookup(learnedTable.topicNames.bytes(of: place.topic)),
-                var entry = tables.topics.entry(of: group, in: topic)
+                var entry = tables.topics.entry(of: group, in: topic), entry.permission != queues.permission,
+                (entry.readQueues, entry.writeQueues) == (queues.readQueues, queues.writeQueues)
             else { continue }
-            if entry.permission != queues.permission {
-                if queues.permission & PermissionBits.write == 0 { order.grants = false }
-                inherited.insert(topic)
-            }
-            (entry.settings.readQueues, entry.settings.writeQueues) = (queues.readQueues, queues.writeQueues)
             entry.permission = queues.permission
-            if tables.put(entry, in: topic) != .same { firstHand?.markAdministered(group) }
+            if entry.permission & PermissionBits.write == 0 { order.grants = false }
+            tables.put(entry, in: topic)
+            inherited.insert(topic)
         }
         guard !inherited.isEmpty else { return }
         order.topics = inherited.union(order.topics ?? [])
         tables.setOrder(order, of: identity.name)
+        firstHand?.markAdministered(group)
     }
 
     /// Removes the records whose brokers have all left, or have registered since.

@@ -47,13 +47,23 @@ extension BrokerRegistry {
             }
     }
 
-    /// The replica that keeps its id against a registration at this node, if there is one.
+    /// The replica that keeps its id against a registration at this node, if there is one. A learned one that is known to be dead
+    /// does not, because a first-hand one would have left with its connection.
     func holder(outranking newcomer: ReplicaIdentity, stateVersion: Int64) -> SlotHolder? {
-        holders(of: newcomer).first { holder in
-            // A first-hand broker that is known to be dead would have left with its connection.
-            holder.outranks(newcomer, stateVersion: stateVersion) == true
-                && !(holder.broker.isLearned && detector.isGone(holder.broker))
+        // As at Apache's NameServer, a first-hand holder is the entry that its address has in the newcomer's cluster.
+        var candidates = holders(of: newcomer).filter { $0.broker.isLearned && !detector.isGone($0.broker) }
+        if let slot = newcomer.name.withBytes({ tables.group(named: $0) }).flatMap({
+            tables.groups[$0].slot(newcomer.id)
+        }) {
+            let identity = ReplicaIdentity(
+                cluster: newcomer.cluster, name: newcomer.name, id: newcomer.id,
+                address: tables.names.addresses.text(of: slot.address))
+            if let live = tables.live(of: identity) {
+                let version = tables.live[live].applied.dataVersion.stateVersion
+                candidates.append(SlotHolder(broker: .firstHand(live), identity: identity, stateVersion: version))
+            }
         }
+        return candidates.first { $0.outranks(newcomer, stateVersion: stateVersion) == true }
     }
 
     /// Why a peer's registration cannot have its place; nil if all holders yield.

@@ -239,7 +239,8 @@ struct LearnedTable: ~Copyable {
         byAddress[identity.address, default: []].append(id)
         putQueues(of: id, image)
         let slot = LearnedGroup.Slot(
-            brokerID: identity.id, replica: id, mayAct: replica.summary.actingMaster != nil || image.count > 0)
+            brokerID: identity.id, replica: id,
+            mayAct: replica.summary.actingMaster != nil || image.count > replica.summary.topicCount)
         let slots = groups[group.index].slots
         let place = slots.firstIndex { identity.id < $0.brokerID } ?? slots.count
         groups[group.index].slots.insert(slot, at: place)

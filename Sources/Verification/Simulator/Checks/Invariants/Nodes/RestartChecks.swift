@@ -164,17 +164,16 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         }
     }
 
-    /// Whether a command has changed these queues, and the broker has had a new DataVersion since the restart.
+    /// Whether request 217 has changed these queues, or their permission was set and the broker has changed since the restart.
     private func hasEndedCommand(_ queues: Queues, _ broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
-        broker.topicsChangedAt > node.startedAt
-            && cluster.administrator.deeds.contains {
-                switch $0.command {
-                case .wipeWritePermission(queues.group), .addWritePermission(queues.group),
-                    .registerTopic(queues.topic, queues.group, _):
-                    true
-                default: false
-                }
+        cluster.administrator.deeds.contains {
+            switch $0.command {
+            case .wipeWritePermission(queues.group), .addWritePermission(queues.group):
+                broker.topicsChangedAt > node.startedAt
+            case .registerTopic(queues.topic, queues.group, _): true
+            default: false
             }
+        }
     }
 
     /// Whether a slave can have brought the topic, by registering before its master.
