@@ -164,12 +164,12 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         }
     }
 
-    /// Whether request 217 has changed these queues, or their permission was set and the broker has changed since the restart.
+    /// Whether request 217 has changed these queues, or their permission was set before the restart or the broker's last change.
     private func hasEndedCommand(_ queues: Queues, _ broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
         cluster.administrator.deeds.contains {
             switch $0.command {
             case .wipeWritePermission(queues.group), .addWritePermission(queues.group):
-                broker.topicsChangedAt > node.startedAt
+                $0.time < node.startedAt || broker.topicsChangedAt > node.startedAt
             case .registerTopic(queues.topic, queues.group, _): true
             default: false
             }
