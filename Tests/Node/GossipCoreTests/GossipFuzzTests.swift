@@ -16,7 +16,9 @@ struct GossipFuzzTests {
     func hostile(seed: Int) {
         let peers = HostilePeers(mode: [.replicate, .protect, .observe][seed % 3], seed: UInt64(seed))
         var checkedAt = 0
-        while peers.frames < Self.frames {
+        // A response that brings a sign is rare, so a run goes on until it has had one.
+        let isProtecting = peers.core.settings.mode >= .protect
+        while peers.frames < Self.frames || isProtecting && peers.frames < 4 * Self.frames && peers.total.signs == 0 {
             peers.step()
             if peers.frames - checkedAt >= 2_000 {
                 checkedAt = peers.frames
