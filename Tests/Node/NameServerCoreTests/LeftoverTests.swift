@@ -192,8 +192,12 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         expectSameRoutes(node, source, "the other piece is slow")
     }
 
-    @Test func aWipeReachesABrokerThatRegisteredBeforeTheHandover() {
+    @Test(arguments: [false, true]) func aWipeReachesABrokerThatRegisteredBeforeTheHandover(deletesTopics: Bool) {
         let (source, node) = (start(), CoreNode.protecting())
+        for node in [source, node] {
+            let setting = "deleteTopicWithBrokerRegistration=\(deletesTopics)"
+            #expect(node.call(RequestCode.updateNameServerConfig, body: setting).code == ResponseCode.success)
+        }
         _ = source.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
         node.register(whole)
         node.takeHandover(from: source)

@@ -6,6 +6,15 @@
 // With marks, both also have the group's other topics, so that the receiver gives the same routes.
 
 import Basics
+import FailureDetector
+
+/// What one image of a group carries beyond its registration.
+struct Leftovers {
+    /// The group's topics that the image lacks, by number.
+    var extra: [(id: TopicID, topic: ImageTopic)] = []
+    /// It omits `assumed`.
+    var presence: [TopicID: TopicMarks.Presence] = [:]
+}
 
 extension BrokerRegistry {
     /// - Parameter withChanges: applies the changes of operators.
@@ -65,5 +74,50 @@ extension BrokerRegistry {
             encoder.add(topic, number: number, name: name)
             if let mapping = entry.mappings[place.topic] { encoder.add(mapping, number: number) }
         }
+    }
+
+    // MARK: Marks
+
+    /// Empty unless the replica supplies its group's topics. If none does, as after the master of a 4.x slave has left, they go
+    /// with the replica that has the smallest id.
+    func leftovers(of live: LiveID) -> Leftovers {
+        let group = tables.live[live].key.group
+        guard tables.groups.exists(group), let first = tables.groups[group].slots.first,
+            tables.topicSource(of: group) ?? tables.live(of: first, in: group) == live
+        else { return Leftovers() }
+        var leftovers = Leftovers()
+        if tables.live[live].registered.brokerID == 0 {
+            for topic in unregisteredTopics(in: group, of: .firstHand(live)) {
+                leftovers.presence[topic] = .unregistered
+            }
+        }
+        for topic in droppedTopics(of: group) { leftovers.presence[topic] = .dropped }
+        let (record, contributes) = (tables.live[live].topics, tables.live[live].applied.contributes)
+        if contributes, firstHand?.residueCount(of: live, tables) == 0 { return leftovers }
+        // A handover has the additions of 217 as changes of operators.
+        let added = contributes ? firstHand?.unregisteredAdditions(to: group, tables) ?? [] : []
+        for id in topics(of: group, outside: record.image == nil ? [] : record.ids).subtracting(added).sorted() {
+            guard let entry = tables.topics.entry(of: group, in: id),
+                ImageLimits.nameBytes.contains(tables.names.topics.bytes(of: id).count)
+            else { continue }
+            var topic = ImageTopic(
+                readQueues: entry.readQueues, writeQueues: entry.writeQueues, permission: entry.permission,
+                systemFlag: entry.systemFlag)
+            topic.marks = TopicMarks(isExtra: true)
+            leftovers.extra.append((id, topic))
+        }
+        return leftovers
+    }
+
+    /// A digest of `leftovers` that is the same at all nodes which have the same ones; 0 without any.
+    func marksDigest(of replica: ReplicaToken) -> UInt64 {
+        guard let live = tables.live.inUse(replica), let hash = imageHash else { return 0 }
+        let leftovers = leftovers(of: live)
+        var digest: UInt64 = 0
+        for topic in Set(leftovers.extra.map(\.id)).union(leftovers.presence.keys) {
+            let presence = UInt64(leftovers.presence[topic]?.rawValue ?? 0)
+            digest &+= hash.hash(tables.names.topics.bytes(of: topic)) &* (2 * presence + 1)
+        }
+        return digest
     }
 }

@@ -33,10 +33,9 @@ extension BrokerRegistry {
         return change
     }
 
-    /// The entry of a replica that has registered here before its handover has arrived, if a copy can add topics to it.
+    /// The entry of a replica that has registered here before its handover has arrived, if a copy can add to it.
     func earlyEntry(of replica: ReplicaIdentity) -> LiveID? {
-        guard let live = token(of: replica), tables.isInPlace(live),
-            !properties.deleteTopicWithBrokerRegistration, learnedTable.entries(excludedBy: replica).isEmpty
+        guard let live = token(of: replica), tables.isInPlace(live), learnedTable.entries(excludedBy: replica).isEmpty
         else { return nil }
         return live
     }
@@ -54,7 +53,10 @@ extension BrokerRegistry {
             inheritChanges(of: id, by: live)
             directives.append(.firstHand(.administered))
         }
-        if !tables.contributesTopics(live) || hasRegisteredAll(of: id, in: tables.live[live].key.group) {
+        if properties.deleteTopicWithBrokerRegistration {
+            // The registration was the whole table, so the copy adds no topics.
+            learnedTable.remove(id, &tables)
+        } else if !tables.contributesTopics(live) || hasRegisteredAll(of: id, in: tables.live[live].key.group) {
             endGivingWay(id)
         }
     }
@@ -115,5 +117,39 @@ extension BrokerRegistry {
         else { return false }
         // The timestamps show no order, because the broker's clock may have been set back.
         return body.dataVersion.counter ?? .max < learnedTable[id].replica.summary.version.counter ?? .min
+    }
+
+    // MARK: The topics that stay
+
+    /// Call it before a learned entry is removed. If it supplies the topics of a group that has a first-hand replica, they stay.
+    mutating func leaveTopics(of id: LearnedID) {
+        let group = shownGroup(learnedTable.group(of: id))
+        if let firstHand = group.firstHand, contributor(to: group) == id { keepTopics(of: id, in: firstHand) }
+    }
+
+    /// Gives the first-hand group the learned entry's topics that it lacks, and the marks of those that its master has not named.
+    mutating func keepTopics(of id: LearnedID, in group: GroupID) {
+        let entry = learnedTable[id]
+        let master = tables.groups[group].slot(0).flatMap { tables.live(of: $0, in: group) }
+        let isReadOnly = tables.groups[group].actsAsMaster && tables.groups[group].slot(0) == nil
+        var mappings: [TopicQueueMapping] = []
+        var named: Set<TopicID>?
+        for place in entry.places {
+            let (queue, name) = (learnedTable[place], learnedTable.topicNames.bytes(of: place.topic))
+            if let topic = tables.names.topics.lookup(name), tables.topics.entry(of: group, in: topic) != nil {
+                guard queue.settings.isDropped else { continue }
+                if named == nil { named = Set(master.map { tables.live[$0].topics.ids } ?? []) }
+                if named?.contains(topic) == false { tables.markDropped(topic, in: group) }
+                continue
+            }
+            var kept = QueueEntry(group: group, settings: queue.settings)
+            if isReadOnly { kept.permission &= ~PermissionBits.write }
+            let topic = tables.put(kept, underName: name).id
+            if queue.topic.marks.ordering == .ordered || queue.topic.isOrdered { tables.markOrdered(topic) }
+            if let info = entry.mappings[place.topic]?.info {
+                mappings.append(TopicQueueMapping(topic: learnedTable.topicNames.text(of: place.topic), info: info))
+            }
+        }
+        if !mappings.isEmpty { tables.put(mappings, of: group) }
     }
 }

@@ -132,7 +132,7 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         // No facts are kept of the brokers that change their identity.
         return brokers.isEmpty || life.disputed.contains(queues) || parts.contains { $0 != parts[0] }
             || brokers.contains { wasPartitioned($0, life, node) || isInTransit(queues.topic, of: $0, life, node) }
-            || brokers.contains { isSilentInOutage($0, life, node) }
+            || brokers.contains { isSilentInOutage($0, life, node) || isBackAtSomeNodes($0, life, node) }
             || hasMissedCommand(queues, node) || mayDifferInValues(queues, brokers, parts[0], node)
             || parts[0]?.queueDatas.isEmpty == true && isOfSlave(queues.topic, brokers)
     }
@@ -164,12 +164,12 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         }
     }
 
-    /// Whether request 217 has changed these queues, or their permission was set before the restart or the broker's last change.
+    /// Whether request 217 has changed these queues, or their permission was set and the broker has changed since the restart.
     private func hasEndedCommand(_ queues: Queues, _ broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
         cluster.administrator.deeds.contains {
             switch $0.command {
             case .wipeWritePermission(queues.group), .addWritePermission(queues.group):
-                $0.time < node.startedAt || broker.topicsChangedAt > node.startedAt
+                broker.topicsChangedAt > node.startedAt
             case .registerTopic(queues.topic, queues.group, _): true
             default: false
             }
@@ -199,6 +199,14 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
     private func wasPartitioned(_ broker: SimulatedBroker, _ life: Life, _ node: SimulatedNode) -> Bool {
         let since = node.startedAt - broker.timeout.wholeNanoseconds
         return cluster.nodes.contains { !broker.registers(at: $0) || !isSound(broker.host, $0.host, since: since) }
+    }
+
+    /// Whether the broker has paused, and its registrations since then have reached only some of these nodes. One is lost if the
+    /// node has restarted during the pause, because it goes to the old connection.
+    private func isBackAtSomeNodes(_ broker: SimulatedBroker, _ life: Life, _ node: SimulatedNode) -> Bool {
+        let resumedAt = cluster.truth.resumedAt[broker.host.index]
+        let isBack = (life.peers + [node]).map { cluster.truth.wire[$0, broker].registeredAt ?? 0 >= resumedAt }
+        return Set(isBack).count > 1
     }
 
     /// Whether the broker's last change may still be on its way to the node. The loss of a topic takes two registrations.
