@@ -303,7 +303,8 @@ package final class NameServerNode {
         switch header.code {
         case RequestCode.getNodeStatus:
             core.warnings = ReadinessReport(self).problems
-            core.findings = findings.current.map { .init($0, sinceMillis: $1?.wholeMilliseconds) }
+            core.scanTopics(now: platform.now, wallTime: platform.wallTime)
+            core.reportedFindings = (findings.all(), findings.own)
         case RequestCode.getAllKVConfig:
             return respond { $0.append(KVConfigFile(configTable: core.keyValueTable).encoded()) }
         case RequestCode.getHistory:

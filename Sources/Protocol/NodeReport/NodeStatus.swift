@@ -71,6 +71,10 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         package var id: Int64
         package var sinceMillis: Int64
         package var addresses: [String]
+
+        package init(name: String, id: Int64, sinceMillis: Int64, addresses: [String]) {
+            (self.name, self.id, self.sinceMillis, self.addresses) = (name, id, sinceMillis, addresses)
+        }
     }
 
     /// A broker group without a master.
@@ -172,11 +176,6 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         package init(topics: [String], count: Int, brokers: [String], sinceMillis: Int64) {
             (self.topics, self.count, self.brokers, self.sinceMillis) = (topics, count, brokers, sinceMillis)
         }
-
-        package func statement(view: String) -> Statement {
-            Statement(
-                .viewOutage, view, [.number: "\(count)", .topics: topics.listed(of: count), .brokers: brokers.listed])
-        }
     }
 
     /// A topic without a route that these hosts, among others, have requested `count` times.
@@ -199,7 +198,7 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         package init(topic: String, missing: [String]) { (self.topic, self.missing) = (topic, missing) }
     }
 
-    /// A problem that the node words itself. Tools show it without knowing it, so a new one needs no change there.
+    /// A finding that follows from no other member. Only tools of 0.10.0 need it, because `openFindings` has it too.
     package struct Finding: Codable, Hashable, Sendable {
         /// See `Statement.parameters`.
         package var parameters: [String: String]
@@ -236,6 +235,8 @@ package struct NodeStatus: Codable, Hashable, Sendable {
     package var missingTopics: [MissingTopic]?
     package var brokenOrders: [BrokenOrder]?
     package var findings: [Finding]?
+    /// Read it through `allFindings`.
+    package var openFindings: FindingList?
     package var topics: TopicReport?
     /// The number of topics with a route, including those of learned brokers; nil if it equals `totals.topics`.
     package var servedTopics: Int?

@@ -1,6 +1,6 @@
 extension Problem: Comparable {
     /// How much a problem harms clients.
-    package enum Level: String, Comparable, CaseIterable, Sendable, Encodable {
+    package enum Level: String, Comparable, CaseIterable, Sendable, Codable {
         /// It is planned, or passes by itself.
         case notice
         /// Redundancy is lost, or something needs repair.

@@ -59,6 +59,19 @@ package struct Statement: Hashable, Sendable {
     }
 }
 
+/// As `parameters`.
+extension Statement: Codable {
+    package init(from decoder: any Decoder) throws {
+        guard let statement = Statement(parameters: try [String: String](from: decoder)) else {
+            throw DecodingError.dataCorrupted(
+                .init(codingPath: decoder.codingPath, debugDescription: "unknown problem"))
+        }
+        self = statement
+    }
+
+    package func encode(to encoder: any Encoder) throws { try parameters.encode(to: encoder) }
+}
+
 extension Problem.Text {
     package func english(with values: [Statement.Parameter: String]) -> String { Template.fill(english, values) }
 }

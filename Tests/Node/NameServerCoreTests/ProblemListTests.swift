@@ -1,5 +1,7 @@
 import Basics
 import NameServerCore
+import NodeReport
+import ProblemCatalogue
 import Remoting
 import Serving
 import Testing
@@ -14,7 +16,8 @@ import Testing
             for _ in 0..<lookups { _ = node.route(topic) }
             node.pass(.seconds(1))
         }
-        let names = node.core.missingTopicNames(now: node.now)
+        let names = node.core.findings(now: node.now, wallTime: node.wallTime).filter { $0.problem == .missingTopic }
+            .map(\.subject)
         #expect(names == ["older", "newer"])
     }
 

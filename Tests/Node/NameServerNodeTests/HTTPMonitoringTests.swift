@@ -94,7 +94,9 @@ import Testing
         #expect(lines.contains("hearsay_masterless_groups 30"))
         #expect(
             lines.filter { $0.hasPrefix("hearsay_broker_problem") }
-                == (10..<20).map { #"hearsay_broker_problem{problem="masterless",broker="b-\#($0)",id="0"} 1"# })
+                == (10..<20).map {
+                    #"hearsay_broker_problem{problem="masterless",broker="b-\#($0)",id="0",rocketmq_cluster="C"} 1"#
+                })
     }
 
     @Test func twoGroupsAtOneAddressAreCriticalOnceBothKeepRegistering() throws {

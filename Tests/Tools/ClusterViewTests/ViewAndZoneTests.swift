@@ -71,8 +71,8 @@ import Testing
             reading.status?.views = [try JSONDecoder().decode(NodeStatus.View.self, from: Data(json.utf8))]
             return reading
         }
-        #expect(ClusterJudgement(ClusterModel(cluster: "", readings: [readings[0]])).routing.isEmpty)
-        let findings = ClusterJudgement(ClusterModel(cluster: "", readings: readings)).routing
+        #expect(ClusterJudgement(ClusterModel(cluster: "", readings: [readings[0]])).merged.isEmpty)
+        let findings = ClusterJudgement(ClusterModel(cluster: "", readings: readings)).merged
         #expect(findings.map(\.text) == ["view v maps a and b by broker id, but the ids have changed"])
         #expect(findings.allSatisfy { $0.kind == .changedBrokerID && $0.severity == .critical })
     }

@@ -49,9 +49,8 @@ final class CoreUnderTest {
     /// Reads from the tables what the page /metrics does. The rest of that page does not grow with them.
     @discardableResult func readMetrics() -> Int {
         let counts = [
-            core.figures(now: now).brokers, core.troubles(at: wallTime).masterless, core.wipedBrokers.count,
-            core.topicOutages(now: now, wallTime: wallTime).count, core.groupsWithLostMaster(at: wallTime).count,
-            core.portProblems(now: now).silent.count, core.excludedBrokers.count,
+            core.figures(now: now).brokers, core.findings(now: now, wallTime: wallTime).count,
+            core.routeFindings(now: now).count, core.portProblems(now: now).unprobed.count,
         ]
         return counts.reduce(0, +)
     }

@@ -94,24 +94,21 @@ enum CallerReport {
         return missing.sorted { ($1.misses.count, $0.name) < ($0.misses.count, $1.name) }
     }
 
-    /// Adds the member `missingTopics`, if there are any: the 20 most asked for, each with up to 5 hosts that ask.
-    static func encodeMissingTopics(now: Instant, _ node: borrowing NameServer, to json: inout JSONWriter) {
-        let missing = missingTopics(now: now, node)
-        if missing.isEmpty { return }
-        var hosts: [AskedID: Set<String>] = [:]
-        for (id, _, misses) in missing.prefix(20) {
-            for slot in misses.slots.indices.map({ Int(misses.slots[$0]) }) {
-                guard let at = node.callers.tables[slot].time(of: id), now - at < pollingWindow,
-                    let host = node.callers.connections[slot]?.address.host
-                else { continue }
-                hosts[id, default: []].insert(host)
-            }
+    /// One of `missingTopics`, with up to 5 hosts that ask for it.
+    static func report(
+        ofMissing topic: (id: AskedID, name: String, misses: CallerLog.Misses), now: Instant,
+        _ node: borrowing NameServer
+    ) -> NodeStatus.MissingTopic {
+        let (id, name, misses) = topic
+        var hosts: Set<String> = []
+        for slot in misses.slots.indices.map({ Int(misses.slots[$0]) }) {
+            guard let at = node.callers.tables[slot].time(of: id), now - at < pollingWindow,
+                let host = node.callers.connections[slot]?.address.host
+            else { continue }
+            hosts.insert(host)
         }
-        let topics = missing.prefix(20).map { id, name, misses in
-            NodeStatus.MissingTopic(
-                name: name, count: misses.count, sinceMillis: now.milliseconds(since: misses.first),
-                hosts: Array(hosts[id, default: []].sorted().prefix(5)))
-        }
-        json.member("missingTopics", unlessEmpty: topics)
+        return NodeStatus.MissingTopic(
+            name: name, count: misses.count, sinceMillis: now.milliseconds(since: misses.first),
+            hosts: Array(hosts.sorted().prefix(5)))
     }
 }

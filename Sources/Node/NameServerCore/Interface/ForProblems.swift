@@ -3,6 +3,7 @@
 import Basics
 import FailureDetector
 import NodeReport
+import ProblemCatalogue
 import Remoting
 import Serving
 
@@ -16,11 +17,6 @@ extension NameServer {
     package func isStoppedAsPlanned(_ name: String, at wallTime: WallTime) -> Bool {
         keyValues.drains[name] != nil && !hasMaster(name)
             && !lostBrokers(at: wallTime).contains { $0.name == name && $0.id == 0 }
-    }
-
-    /// The groups whose missing master is a problem, sorted.
-    package func groupsWithLostMaster(at wallTime: WallTime) -> [String] {
-        masterlessGroups.filter { $0.why == .lost && !isStoppedAsPlanned($0.name, at: wallTime) }.map(\.name)
     }
 
     /// For each address that brokers of several groups have registered over open connections: those brokers, and whether each has
@@ -39,8 +35,22 @@ extension NameServer {
         registry.contested.proven.map { ($0.name, $0.id) }
     }
 
-    /// The broker groups that are marked as drained, sorted.
-    package var drainedBrokers: [String] { keyValues.drains.keys.sorted() }
+    /// The drain marks, by name.
+    func drains(at wallTime: WallTime) -> [NodeStatus.Drain] {
+        keyValues.drains.sorted { $0.key < $1.key }.prefix(limits.brokers).map { name, mark in
+            let since = mark.since.milliseconds
+            return NodeStatus.Drain(
+                name: name, isForced: mark.isForced,
+                sinceMillis: since > 0 ? max(0, wallTime.milliseconds - since) : nil)
+        }
+    }
+
+    /// Why groups take no sends.
+    func obstacles(wiped: [String]) -> [GroupObstacle] {
+        responder.obstacles(
+            awaited: serving.awaitedGroups, wiped: wiped, readOnly: topicScan.groups.readOnlyGroups, registry, keyValues
+        )
+    }
 
     /// Whether the broker group is drained with `--force`.
     package func isDrainForced(_ name: String) -> Bool { keyValues.drains[name]?.isForced == true }
@@ -64,13 +74,6 @@ extension NameServer {
         return broken.sorted { $0.topic < $1.topic }
     }
 
-    /// The topics that clients keep requesting although they have no route. The oldest come first, so that the front of
-    /// the list does not change with every request.
-    package func missingTopicNames(now: Instant) -> [String] {
-        CallerReport.missingTopics(now: now, self).sorted { ($0.misses.first, $0.name) < ($1.misses.first, $1.name) }
-            .map(\.name)
-    }
-
     /// Whether the topic has a route.
     package func hasRoute(_ topic: String) -> Bool { topic.withBytes { registry.routedTopic(named: $0) != nil } }
 
@@ -82,7 +85,10 @@ extension NameServer {
     /// Counts the groups that have lost their master (`MasterAbsence.lost`) unplanned, and the brokers that disappeared without
     /// unregistering in the last hour and have not returned. Iterates over all groups.
     package func troubles(at wallTime: WallTime) -> (masterless: Int, lost: Int) {
-        (groupsWithLostMaster(at: wallTime).count, registry.events.lost.missed(at: wallTime).count)
+        (
+            masterlessFindings(at: wallTime).count { $0.problem == .masterless },
+            registry.events.lost.missed(at: wallTime).count
+        )
     }
 
     /// How many brokers are marked as drained.
@@ -98,7 +104,7 @@ extension NameServer {
     }
 
     /// For each view, the replicas without an outer address and the outer addresses that lead to the wrong broker.
-    package var viewFaults: [(view: AddressView, unmapped: [String], clashes: [String])] {
+    private var viewFaults: [(view: AddressView, unmapped: [String], clashes: [String])] {
         if views.isEmpty { return [] }
         let replicas = registry.sortedShownGroups().flatMap { group in
             registry.served(group).included.map {
@@ -115,11 +121,6 @@ extension NameServer {
             let clashes = AddressView.clashes(outer.compactMap { one in one.address.map { (one.label, $0) } })
             return (view, outer.filter { $0.address == nil }.map(\.label), clashes)
         }
-    }
-
-    /// The first-hand brokers whose last heartbeat is older than 5/8 of their timeout, as `hearsay status` defines silence.
-    package func silentBrokers(now: Instant) -> [(broker: ReplicaIdentity, silence: Duration)] {
-        registry.silentBrokers(now: now)
     }
 
     /// The brokers that register although their ports have stopped answering this node, and those that have never answered its

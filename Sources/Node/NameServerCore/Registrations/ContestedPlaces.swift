@@ -1,4 +1,5 @@
 import Basics
+import NodeReport
 import Remoting
 
 // Detects two brokers that claim one "place" (name and id), as with a copied broker.conf or one name in two clusters. As in
@@ -176,20 +177,19 @@ struct ContestedPlaces {
     /// How many places are known to be claimed by several replicas.
     var count: Int { places.values.count { $0.told > 0 } }
 
-    /// Adds the member `contested`, if there are any such places, with the claimants' addresses. The holder comes last.
-    func encode(named name: String?, now: Instant, _ tables: borrowing RouteTables, to json: inout JSONWriter) {
-        let chosen = places.filter { $0.value.told > 0 && (name == nil || $0.key.name == name) }
-        if chosen.isEmpty { return }
-        json.member("contested", chosen.sorted { $0.key < $1.key }) { json, entry in
-            let (place, contest) = entry
-            let holder = holder(of: place, tables).map { [$0.address] } ?? []
-            json.object { json in
-                json.member("name", place.name)
-                json.member("id", place.id)
-                json.member("sinceMillis", now.milliseconds(since: contest.since))
-                json.member("addresses", contest.rivals.map(\.replica.address) + holder)
-            }
+    /// Those places, sorted, with the claimants' addresses. The holder comes last.
+    func reports(now: Instant, _ tables: borrowing RouteTables) -> [NodeStatus.Contest] {
+        places.filter { $0.value.told > 0 }.sorted { $0.key < $1.key }.map { place, contest in
+            NodeStatus.Contest(
+                name: place.name, id: place.id, sinceMillis: now.milliseconds(since: contest.since),
+                addresses: contest.rivals.map(\.replica.address)
+                    + (holder(of: place, tables).map { [$0.address] } ?? []))
         }
+    }
+
+    /// Adds the member `contested`, if there are any such places.
+    func encode(named name: String?, now: Instant, _ tables: borrowing RouteTables, to json: inout JSONWriter) {
+        json.member("contested", unlessEmpty: reports(now: now, tables).filter { name == nil || $0.name == name })
     }
 
     var isEmpty: Bool { places.isEmpty }

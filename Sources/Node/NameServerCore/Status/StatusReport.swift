@@ -27,8 +27,15 @@ enum StatusReport {
             encodeDrains(at: arrival.wallTime, node, to: &json)
             json.member("views", unlessEmpty: node.viewReports(now: arrival.now))
             json.member("brokenOrders", unlessEmpty: node.brokenOrders.map(NodeStatus.BrokenOrder.init))
-            CallerReport.encodeMissingTopics(now: arrival.now, node, to: &json)
-            json.member("findings", unlessEmpty: node.findings)
+            let missing = CallerReport.missingTopics(now: arrival.now, node).prefix(20)
+            json.member(
+                "missingTopics", unlessEmpty: missing.map { CallerReport.report(ofMissing: $0, now: arrival.now, node) }
+            )
+            if let (all, own) = node.reportedFindings.take() {
+                json.member("openFindings", encoding: all)
+                json.member(
+                    "findings", unlessEmpty: own.map { NodeStatus.Finding($0.statement, sinceMillis: $0.sinceMillis) })
+            }
             let groups = (header.string("topicsOf") ?? "").split(separator: "\n", maxSplits: TopicReport.groupLimit)
             node.encodeTopicReport(groups: groups.prefix(TopicReport.groupLimit).map(String.init), arrival, to: &json)
             node.encodeEvents(since: since, to: &json)
@@ -61,24 +68,12 @@ enum StatusReport {
 
     /// Adds the members `drained`, `autoDrained` and `wiped`, each if there is any, and `obstacles`.
     private static func encodeDrains(at wallTime: WallTime, _ node: borrowing NameServer, to json: inout JSONWriter) {
-        let drains = node.keyValues.drains.sorted { $0.key < $1.key }.prefix(node.limits.brokers).map { name, mark in
-            let since = mark.since.milliseconds
-            return NodeStatus.Drain(
-                name: name, isForced: mark.isForced,
-                sinceMillis: since > 0 ? max(0, wallTime.milliseconds - since) : nil)
-        }
-        json.member("drained", unlessEmpty: drains)
+        json.member("drained", unlessEmpty: node.drains(at: wallTime))
         let wiped = node.wipedBrokers
-        let obstacles = obstacles(node, wiped: wiped)
+        let obstacles = node.obstacles(wiped: wiped)
         json.member("autoDrained", unlessEmpty: obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker))
         json.member("wiped", unlessEmpty: wiped)
         json.member("obstacles", encoding: obstacles)
-    }
-
-    fileprivate static func obstacles(_ node: borrowing NameServer, wiped: [String]) -> [GroupObstacle] {
-        node.responder.obstacles(
-            awaited: node.serving.awaitedGroups, wiped: wiped, readOnly: node.topicScan.groups.readOnlyGroups,
-            node.registry, node.keyValues)
     }
 
     /// Behind a NAT every broker has another source, so only the first 100 are looked at.
@@ -114,6 +109,6 @@ extension NameServer {
         let topics = registry.servedTopicCount() ?? registry.tables.topics.count
         return NodeStatus(
             briefWith: brokers, servedTopics: topics,
-            obstacles: learnedCount == 0 ? [] : StatusReport.obstacles(self, wiped: wipedBrokers))
+            obstacles: learnedCount == 0 ? [] : obstacles(wiped: wipedBrokers))
     }
 }

@@ -1,6 +1,6 @@
 // `/metrics`. Names that begin with rocketmq_namesrv_ are those of rocketmq-rust's NameServer for the same meaning; other
-// names begin with hearsay_. There is no series per topic. Unless http.brokerMetrics is set, only a few brokers with problems
-// have their own series, so the size of the page does not depend on the tables.
+// names begin with hearsay_. Unless http.brokerMetrics is set, only a few topics and brokers with problems have their own
+// series (FindingMetrics.swift), so the size of the page does not depend on the tables.
 
 import Basics
 import FailureDetector
@@ -9,7 +9,6 @@ import HTTPServer
 import NameServerCore
 import NodeReport
 import Platform
-import ProblemCatalogue
 import Remoting
 
 extension HTTPShell {
@@ -19,7 +18,7 @@ extension HTTPShell {
         appendRequests(&text)
         appendLatency(&text)
         appendTables(&text)
-        appendBrokerProblems(&text)
+        appendFindings(&text)
         appendConnections(&text)
         appendAccess(&text)
         if let gossip = node.gossip {
@@ -107,10 +106,7 @@ extension HTTPShell {
 
     private func appendTables(_ text: inout MetricsText) {
         let now = node.platform.now
-        let wallTime = node.platform.wallTime
-        let (figures, events, troubles) = node.inspectTables {
-            ($0.figures(now: now), $0.eventCounts, $0.troubles(at: wallTime))
-        }
+        let (figures, events) = node.inspectTables { ($0.figures(now: now), $0.eventCounts) }
         text.single(
             "rocketmq_namesrv_active_brokers", .gauge, figures.brokers,
             "Brokers registered first-hand with this node, including slaves.")
@@ -136,30 +132,10 @@ extension HTTPShell {
         text.single(
             "hearsay_contested_brokers", .gauge, figures.contested,
             "Pairs of broker name and id that several brokers use, so that the routes alternate between them.")
-        text.single(
-            "hearsay_masterless_groups", .gauge, troubles.masterless,
-            "Broker groups that have writable topics but no master, and no slave that acts as master. A drained master that has unregistered does not count."
-        )
-        let outages = node.inspectTables { $0.topicOutages(now: now, wallTime: wallTime) }
-        text.family("hearsay_critical_problems", .gauge, "Critical problems that this node has found by itself.")
-        for (problem, count) in node.findings.critical(outages: outages) {
-            text.sample(count, ["problem": problem.rawValue])
-        }
-        let inViews = node.inspectTables { $0.viewOutages(now: now) }.reduce(0) { $0 + $1.outage.count }
-        text.single(
-            "hearsay_unwritable_topics", .gauge, outages.reduce(inViews) { $0 + $1.count },
-            "Topics that applications ask this node for, and that have no working master although no operator ordered that. A topic also counts for each address view in use that omits all its working masters."
-        )
-        text.single(
-            "hearsay_lost_brokers", .gauge, troubles.lost,
-            "Brokers that disappeared without unregistering in the last hour and have not returned.")
         let unprobed = node.inspectTables { $0.detector.portProblems(now: node.platform.now).unprobed.count }
         text.single(
             "hearsay_unprobed_brokers", .gauge, unprobed, "Brokers that have never answered this node's regular probes."
         )
-        let (drained, wiped) = node.inspectTables { ($0.drainedCount, $0.wipedBrokers.count) }
-        text.single("hearsay_drained_brokers", .gauge, drained, "Broker groups that are marked as drained.")
-        text.single("hearsay_wiped_brokers", .gauge, wiped, "Broker groups whose write permission is wiped.")
         text.single(
             "hearsay_pending_registrations", .gauge, figures.pendingRegistrations,
             "Large registrations that are being decoded.")
@@ -176,36 +152,6 @@ extension HTTPShell {
         text.family("hearsay_evictions_total", .counter, "Brokers removed from the tables, by cause.")
         let causes: [TableEvent.Kind] = [.expired, .connectionClosed, .unregistered, .conflict]
         for (kind, count) in events where causes.contains(kind) { text.sample(count, ["cause": kind.rawValue]) }
-    }
-
-    /// The number of brokers that `hearsay_broker_problem` names for each problem. The alert rules name up to five.
-    static let namedBrokerLimit = 10
-
-    private func appendBrokerProblems(_ text: inout MetricsText) {
-        typealias Broker = (name: String, id: Int64)
-        let wallTime = node.platform.wallTime
-        func named(_ brokers: [ReplicaIdentity]) -> [Broker] { brokers.map { ($0.name, $0.id) } }
-        let masterless = node.inspectTables { $0.groupsWithLostMaster(at: wallTime) }
-        let problems: [(Problem, [Broker])] = [
-            (.masterless, masterless.map { ($0, 0) }),
-            (.lostBroker, named(node.inspectTables { $0.lostBrokers(at: wallTime) })),
-            (.excludedBroker, named(node.inspectTables { $0.excludedBrokers })),
-            (.silentPort, named(node.inspectTables { $0.portProblems(now: node.platform.now).silent })),
-            (.contested, node.inspectTables { $0.contestedBrokers }),
-            (.noHeartbeats, named(node.inspectGossip { $0.cutOffBrokers } ?? [])),
-        ]
-        text.family(
-            "hearsay_broker_problem", .gauge,
-            "1 for a broker with a problem: masterless, lost, excluded, silentPort, contested, or cut (only peers receive its heartbeats). At most 10 brokers per problem."
-        )
-        for (problem, brokers) in problems {
-            var shown: [Broker] = []
-            for broker in brokers.sorted(by: <) where shown.count < Self.namedBrokerLimit {
-                if let last = shown.last, last == broker { continue }
-                shown.append(broker)
-                text.sample(1, ["problem": problem.metricLabel, "broker": broker.name, "id": "\(broker.id)"])
-            }
-        }
     }
 
     private func appendConnections(_ text: inout MetricsText) {

@@ -6,7 +6,7 @@ import Platform
 import ProblemCatalogue
 import SecureTransport
 
-/// Finds the problems that only this node can know. Its status and its history report them as they are worded here.
+/// Finds the problems that do not follow from the tables, and gives the node's one list of findings.
 final class NodeFindings {
     private struct Refusal {
         var statement: Statement
@@ -30,6 +30,7 @@ final class NodeFindings {
     private var refusals: [String: Refusal] = [:]
     /// By host.
     private var refusedClients: [String: Refusal] = [:]
+    private var list = OpenFindings()
     private var topicFile: TopicFile?
     private var controller: ControllerWatch?
     private lazy var sharedName = SharedNameWatch(node: node)
@@ -74,7 +75,15 @@ final class NodeFindings {
         }
     }
 
-    var current: [(statement: Statement, since: Duration?)] {
+    /// All open findings. The status, the history and the metrics read nothing else.
+    ///
+    /// - Parameter mayLag: the findings about routes may be some seconds old, as for the check that runs once a second.
+    func all(mayLag: Bool = false) -> [NodeFinding] { list.update(at: node, own: own, mayLag: mayLag) }
+
+    /// The findings that follow from no member of the node's status. Add a new one here.
+    var own: [NodeFinding] { current.map { NodeFinding($0, sinceMillis: $1?.wholeMilliseconds) } }
+
+    private var current: [(statement: Statement, since: Duration?)] {
         let now = node.platform.now
         var found = node.refusedBrokers.findings
         // A broker that is refused only once has not kept trying.
@@ -91,17 +100,6 @@ final class NodeFindings {
         if let lone = sharedName.problem { found.append(lone) }
         return found
             + (sharedAddresses + expiringCertificates + node.inspectTables { $0.unreadQueues }).map { ($0, nil) }
-    }
-
-    /// For each critical problem that one node can find: how many subjects have it.
-    func critical(outages: [TopicReport.Outage]) -> [(problem: Problem, count: Int)] {
-        let views = node.inspectTables { $0.viewReports(now: node.platform.now) }.filter { $0.isAsked == true }
-        return [
-            (.topicOutage, outages.count + node.inspectTables { $0.viewOutages(now: node.platform.now) }.count),
-            (.contested, node.inspectTables { $0.contestedBrokers }.count { $0.id == 0 }),
-            (.sharedAddress, sharedAddresses.count), (.addressClash, views.count { !$0.clashes.isEmpty }),
-            (.changedBrokerID, views.count { $0.changedIDs != nil }),
-        ]
     }
 
     // MARK: Refused brokers and clients
@@ -131,6 +129,7 @@ final class NodeFindings {
 
     func take(_ event: TableEvent) {
         guard let broker = event.broker else { return }
+        list.remember(clusterOf: broker)
         if event.kind == .registered {
             refusals[broker.label] = nil
         } else if case .registrationRefused(let remark)? = event.facts {

@@ -2,120 +2,31 @@ import Basics
 import GossipCore
 import NameServerCore
 import NodeReport
-import Platform
 import ProblemCatalogue
 import Serving
 
-/// Finds the problems that one node can observe, as events for its history.
-///
-/// Other findings are covered by other events: a node that is down by `stopped`, `crashed` and `started`, and nodes that do not
-/// match by `diverged`, `healed`, `peerDown`, `peerUp` and `configured`. An automatic drain has `autoDrained` and
-/// `autoUndrained`, and a node that is not ready has `state`.
+/// The events with which a node's history records its findings.
 enum NodeProblem {
-    /// Clients choose the names of missing topics, so only so many are recorded at a time.
-    private static let missingTopicLimit = 100
-
-    /// A current problem. It is found at every check but recorded once, so it is worded only then.
-    struct Found {
-        let topic: HistoryEntry.Topic
-        private let statement: () -> Statement
-
-        /// `broker`, `id` and `subject` distinguish it from others of its kind.
-        init(
-            _ problem: Problem, _ name: @escaping @autoclosure () -> String?,
-            _ values: @escaping @autoclosure () -> [Statement.Parameter: String?] = [:], broker: String = "",
-            id: Int64? = nil, subject: String = ""
-        ) {
-            topic = HistoryEntry.Topic(cause: problem.kind.rawValue, broker: broker, id: id, subject: subject)
-            statement = { Statement(problem, name(), values()) }
+    /// Whether the history has `problemBegan` for such a finding. The others have events of their own, such as `putAside`,
+    /// `diverged`, `autoDrained` and `state`.
+    static func isRecorded(_ problem: Problem) -> Bool {
+        switch problem {
+        case .excludedBroker, .contested, .contestedSlave, .noHeartbeats, .autoDrained: false
+        default: problem.kind != .notReady
         }
+    }
 
-        /// The event for its beginning.
-        var entry: HistoryEntry {
-            let statement = statement()
-            return HistoryEntry(
-                kind: .problemBegan, topic: topic, text: statement.sentence, parameters: statement.parameters)
-        }
+    /// The event for the beginning of a finding.
+    static func beginning(of finding: NodeFinding, at node: String) -> HistoryEntry {
+        let statement = finding.statement
+        return HistoryEntry(
+            kind: .problemBegan, topic: .init(finding, at: node), text: statement.sentence,
+            parameters: statement.parameters)
     }
 
     /// The event for the beginning of a pause of the node's process.
-    static func pause(of node: NameServerNode) -> HistoryEntry { Found(.nodeHung, node.name).entry }
-
-    /// The current problems of the node itself.
-    static func ofNode(_ node: NameServerNode) -> [Found] {
-        ReadinessReport(node).problems.compactMap(\.statement).filter { $0.problem.kind != .notReady }.map {
-            Found($0.problem, $0.values[.subject], $0.values)
-        }
-            + node.findings.current.map { statement, _ in
-                let subject = statement.values[.subject]
-                return Found(
-                    statement.problem, subject, statement.values, subject: subject == node.name ? "" : subject ?? "")
-            }
-    }
-
-    /// The peers that a node has never exchanged with, for no known reason. `peerDown` covers only those that were connected.
-    static func ofPeers(_ peers: [GossipFigures.Peer], of node: String) -> [Found] {
-        peers.filter { !$0.isConnected && $0.exchanges == 0 && $0.divergences.isEmpty }.map {
-            Found(.noLink, node, [.nodes: $0.name], subject: $0.name)
-        }
-    }
-
-    /// The current problems of brokers, and the missing topics.
-    static func ofBrokers(_ tables: borrowing NameServer, now: Instant, wallTime: WallTime) -> [Found] {
-        var found = tables.masterlessGroups.filter {
-            $0.why != .readOnly && !tables.isStoppedAsPlanned($0.name, at: wallTime)
-        }.map {
-            Found($0.why == .lost ? .masterless : .actingMaster, $0.name, broker: $0.name)
-        }
-        let (node, isInMinority) = (tables.name, tables.isInMinority)
-        // A master that has failed is a problem of its own.
-        let dropped = tables.partialOutages(now: now, wallTime: wallTime).filter {
-            $0.problem.problem == .droppedTopics
-        }
-        found += (tables.topicOutages(now: now, wallTime: wallTime) + dropped).map {
-            Found(
-                $0.broker.isEmpty ? .brokerlessTopics : $0.problem.problem ?? .topicOutage, $0.broker,
-                [
-                    .number: "\($0.count)", .topics: $0.topics.listed(of: $0.count),
-                    .nodes: isInMinority || $0.problem.problem == .unregisteredTopics ? node : nil,
-                ], broker: $0.broker)
-        }
-        found += tables.viewOutages(now: now).map { view, outage in
-            Found(.viewOutage, view, outage.statement(view: view).values, subject: view)
-        }
-        found += tables.silentBrokers(now: now).map {
-            Found(.silentAtNode, $0.label, [.seconds: $1.inSeconds], broker: $0.name, id: $0.id)
-        }
-        let (silent, unprobed) = tables.portProblems(now: now)
-        found += silent.map { Found(.silentPort, $0.label, broker: $0.name, id: $0.id) }
-        // One firewall usually hides all brokers, so they are one problem.
-        if let first = unprobed.first {
-            found.append(Found(.unprobedBroker, first.label, [.count: unprobed.count > 1 ? "\(unprobed.count)" : nil]))
-        }
-        found += tables.lostBrokers(at: wallTime).map { Found(.lostBroker, $0.label, broker: $0.name, id: $0.id) }
-        for name in tables.drainedBrokers {
-            let isForced = tables.isDrainForced(name)
-            found.append(Found(.drained, name, [.unforced: isForced ? nil : "true"], broker: name))
-        }
-        found += tables.missingTopicNames(now: now).prefix(missingTopicLimit).map {
-            Found(.missingTopic, $0, subject: $0)
-        }
-        return found
-    }
-
-    /// The current problems of routes. They are expensive to find, and change only with the tables or the views.
-    static func ofRoutes(_ tables: borrowing NameServer) -> [Found] {
-        var found = tables.wipedBrokers.map { Found(.wiped, $0, broker: $0) }
-        func add(_ problem: Problem, _ subject: String, _ name: Statement.Parameter, _ value: String) {
-            if !value.isEmpty { found.append(Found(problem, subject, [name: value], subject: subject)) }
-        }
-        for (view, unmapped, clashes) in tables.viewFaults {
-            add(.unmappedBroker, view.name, .brokers, unmapped.listed)
-            add(.addressClash, view.name, .detail, clashes.prefix(5).joined(separator: "; "))
-        }
-        for (view, groups) in tables.viewsWithChangedIDs { add(.changedBrokerID, view, .brokers, groups.listed) }
-        for (topic, missing) in tables.brokenOrders { add(.orderedTopic, topic, .brokers, missing.listed) }
-        return found
+    static func pause(of node: NameServerNode) -> HistoryEntry {
+        beginning(of: NodeFinding(Statement(.nodeHung, node.name)), at: node.name)
     }
 
     /// The event for a problem that is no longer found. `isInherited` means that it was last found before the node restarted.

@@ -5,13 +5,10 @@ import NodeReport
 import Platform
 import ProblemCatalogue
 
-/// Compares a node's current problems with those that its history has recorded, and returns the events for the changes.
+/// Compares a node's findings with those that its history has recorded, and returns the events for the changes.
 struct ProblemWatch {
     private static let settling = Duration.milliseconds(Waits.settlingMillis)
     private static let connecting = Duration.milliseconds(Waits.connectingMillis)
-    /// The problems of routes are searched at most so often while the tables keep changing, and up to 15 times less often in large
-    /// tables, because the search runs on the event loop.
-    private static let routeInterval = Duration.seconds(2)
 
     private let startedAt: Instant
     /// The problems that have begun and not ended, with their parameters.
@@ -28,7 +25,6 @@ struct ProblemWatch {
     private var young: [HistoryEntry.Topic: Instant] = [:]
     /// The groups whose master was removed or excluded since the last check.
     private var leftByMaster: Set<String> = []
-    private var routes: (entries: [NodeProblem.Found], event: UInt64, views: [AddressView], at: Instant)?
 
     /// Continues with the problems that were open when the log ended.
     init(continuing log: HistoryLog, at now: Instant) {
@@ -55,8 +51,9 @@ struct ProblemWatch {
     /// The events for what has changed since the last call.
     mutating func changes(at node: NameServerNode) -> [HistoryEntry] {
         let now = node.platform.now
-        let peers = node.inspectGossip { $0.figures(now: now).peers } ?? []
-        let current = NodeProblem.ofPeers(peers, of: node.name) + problems(at: node)
+        let current = node.findings.all(mayLag: true).filter { NodeProblem.isRecorded($0.problem) }.map {
+            (topic: HistoryEntry.Topic($0, at: node.name), finding: $0)
+        }
         var changes = settingChanges(at: node)
         defer { leftByMaster = [] }
         // Nearly every check finds what the last one has found.
@@ -64,6 +61,7 @@ struct ProblemWatch {
         if isAsBefore, young.allSatisfy({ now - $0.value < delay(of: $0.key) }) { return changes }
         lastFound = current.map(\.topic)
         let found = Set(lastFound)
+        let peers = node.inspectGossip { $0.figures(now: now).peers } ?? []
         inherited.subtract(found)
         for topic in Set(open.keys).subtracting(found).sorted() {
             // The tables are empty after a restart, which does not mean that the problems of brokers have ended.
@@ -82,7 +80,7 @@ struct ProblemWatch {
             if now - since < delay(of: problem.topic) {
                 young[problem.topic] = since
             } else {
-                let entry = problem.entry
+                let entry = NodeProblem.beginning(of: problem.finding, at: node.name)
                 open[entry.topic] = entry.parameters
                 changes.append(entry)
             }
@@ -98,17 +96,6 @@ struct ProblemWatch {
         case .unprobedBroker: Self.connecting
         default: .zero
         }
-    }
-
-    private mutating func problems(at node: NameServerNode) -> [NodeProblem.Found] {
-        let (now, wallTime) = (node.platform.now, node.platform.wallTime)
-        let (figures, views) = node.inspectTables { ($0.figures(now: now), $0.views) }
-        let event = figures.lastEvent
-        let interval = Self.routeInterval * min(15, 1 + figures.brokers / 1_000 + figures.keyValueBytes / 50_000)
-        let isCurrent = routes.map { ($0.event == event && $0.views == views) || now - $0.at < interval }
-        if isCurrent != true { routes = (node.inspectTables { NodeProblem.ofRoutes($0) }, event, views, now) }
-        return NodeProblem.ofNode(node) + node.inspectTables { NodeProblem.ofBrokers($0, now: now, wallTime: wallTime) }
-            + (routes?.entries ?? [])
     }
 
     /// A node cannot know that its list of nodes or its views differ from those of its peers, so it records when they change.

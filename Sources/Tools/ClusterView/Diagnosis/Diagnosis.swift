@@ -85,8 +85,8 @@ package struct Diagnosis: Sendable {
 
     package func state(ofMasterOf group: String) -> PartState { master(of: group).state }
 
-    func refutes(_ outage: TopicReport.Outage, at node: String) -> Bool {
-        outage.problem.problem == .unreachableTopics && isOutvoted(node, about: outage.broker)
+    func refutes(_ outage: NodeFinding, at node: String) -> Bool {
+        outage.problem == .unreachableTopics && isOutvoted(node, about: outage.subject)
     }
 
     func refutes(_ group: GroupObstacle, at node: String) -> Bool {

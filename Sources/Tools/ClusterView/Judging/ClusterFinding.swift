@@ -7,7 +7,7 @@ package struct ClusterFinding: Hashable, Sendable, Encodable {
     package var kind: Problem
     /// That of its problem, unless the circumstances lower it.
     package var level: Problem.Level { didSet { severity = level.severity } }
-    package private(set) var severity: Problem.Level
+    package internal(set) var severity: Problem.Level
     /// What it is about: a node's name, `broker-a`, `broker-a:1`.
     package var subject: String
     /// Since when, in milliseconds; nil when nobody knows.

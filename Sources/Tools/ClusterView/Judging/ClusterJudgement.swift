@@ -11,11 +11,13 @@ struct ClusterJudgement {
     private let model: ClusterModel
     let readings: [NodeReading]
     let diagnosis: Diagnosis
+    let reports: [FindingReport]
 
     /// - Parameter diagnosis: that of the model's readings, if the caller has it already.
     init(_ model: ClusterModel, _ diagnosis: Diagnosis? = nil) {
         let readings = model.nodes.map(\.reading)
         (self.model, self.readings, self.diagnosis) = (model, readings, diagnosis ?? Diagnosis(readings))
+        reports = FindingReport.all(of: readings)
     }
 
     /// The gravest first, then by subject.
@@ -23,9 +25,9 @@ struct ClusterJudgement {
         let rows = model.brokers
         // A misfit is the reason why a node has no peer.
         let lists = oldLists + (misfits.isEmpty ? Self.loneNodes(readings) : [])
-        let nodes = allNodesDown + readings.flatMap(node) + misfits + lists + Self.reported(readings)
+        let nodes = allNodesDown + readings.flatMap(node) + misfits + lists
         let topics = outages(rows) + droppedTopics + differingRoutes(model.differences)
-        let groups = brokers(rows) + unprobed(rows) + routing
+        let groups = brokers(rows) + unprobed(rows) + merged
         // A topic that has lost its route is more than a name that clients ask for in vain.
         let lost = Set(topics.flatMap { $0.members ?? [] })
         return (nodes + topics + groups).filter {

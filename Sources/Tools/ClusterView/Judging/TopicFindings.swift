@@ -1,13 +1,13 @@
 import NodeReport
 import ProblemCatalogue
 
-// What `status` says about the topics that clients cannot write, and about the problems that nodes word themselves.
+// What `status` says about the topics that clients cannot write.
 
 extension ClusterJudgement {
     /// What one node reports about one group, and the part that the diagnosis blames for it.
     private struct Report {
         var node: String
-        var outage: TopicReport.Outage
+        var finding: NodeFinding
         var blamed: BrokenPart?
         /// Whether only a minority of the nodes fails to probe a master that runs.
         var isHarmless = false
@@ -18,13 +18,13 @@ extension ClusterJudgement {
             var isHarmless: Bool
         }
 
-        var key: Key { Key(broker: outage.broker, cause: blamed?.causeKey, isHarmless: isHarmless) }
+        var key: Key { Key(broker: finding.subject, cause: blamed?.causeKey, isHarmless: isHarmless) }
     }
 
-    private func report(_ outage: TopicReport.Outage, from node: String) -> Report {
+    private func report(_ finding: NodeFinding, from node: String) -> Report {
         Report(
-            node: node, outage: outage, blamed: diagnosis.brokenPart(from: outage.broker, to: [node]),
-            isHarmless: diagnosis.refutes(outage, at: node))
+            node: node, finding: finding, blamed: diagnosis.brokenPart(from: finding.subject, to: [node]),
+            isHarmless: diagnosis.refutes(finding, at: node))
     }
 
     /// One finding for each broker group and cause, and one for each topic whose deletion some nodes have missed.
@@ -32,16 +32,16 @@ extension ClusterJudgement {
         // A deletion is an order, whichever node has received it.
         let deleted = Dictionary(
             readings.flatMap { $0.status?.topics?.deleted ?? [:] }.map { ($0, $1) }, uniquingKeysWith: min)
-        var reports: [Report] = []
+        var outages: [Report] = []
         var missed: [String: [String]] = [:]
-        for reading in readings {
-            for var outage in reading.status?.topics?.outages ?? [] {
-                let ordered = Set(outage.topics.filter { deleted[$0] ?? .max < outage.openedMillis ?? .max })
-                for topic in ordered { missed[topic, default: []].append(reading.name) }
-                outage.topics.removeAll(where: ordered.contains)
-                outage.count -= ordered.count
-                if outage.count > 0 { reports.append(report(outage, from: reading.name)) }
-            }
+        for reported in reports where reported.finding.problem.kind == .topicOutage {
+            var outage = reported.finding
+            let ordered = Set(outage.topics.filter { deleted[$0] ?? .max < outage.openedMillis ?? .max })
+            for topic in ordered { missed[topic, default: []].append(reported.node) }
+            outage.topics.removeAll(where: ordered.contains)
+            outage.topicCount -= ordered.count
+            if outage.unrouted.map(outage.topics.contains) == false { outage.unrouted = nil }
+            if outage.topicCount > 0 { outages.append(report(outage, from: reported.node)) }
         }
         let deletions = missed.map { topic, nodes in
             var finding = ClusterFinding(
@@ -51,77 +51,60 @@ extension ClusterJudgement {
             finding.level = .warning
             return finding
         }
-        return deletions + grouped(reports, by: \.key).map { outage($0, rows) }
+        return deletions + grouped(outages, by: \.key).map { outage($0, rows) }
     }
 
     private func outage(_ reports: [Report], _ rows: [ClusterModel.BrokerRow]) -> ClusterFinding {
-        let (first, broker) = (reports[0], reports[0].outage.broker)
-        var problem =
-            broker.isEmpty ? .brokerlessTopics : reports.compactMap(\.outage.problem.problem).min() ?? .topicOutage
-        if first.blamed?.state.isCutOff == true { problem = .cutOffTopics }
-        if first.isHarmless { problem = .unansweringMaster }
-        let topics = Set(reports.flatMap(\.outage.topics)).sorted()
-        let count = reports.map(\.outage.count).reduce(topics.count, max)
+        var (first, outage) = (reports[0], reports.map(\.finding).merged)
+        if first.blamed?.state.isCutOff == true { outage.head.problem = .cutOffTopics }
+        if first.isHarmless { outage.head.problem = .unansweringMaster }
+        let (broker, problem) = (outage.subject, outage.problem)
         let group = rows.filter { $0.name == broker || broker.isEmpty }
         let namesNodes =
             group.contains { $0.id == 0 && $0.sights.contains { $0.isServed == true } }
             || [.unregisteredTopics, .cutOffTopics, .unansweringMaster, .brokerlessTopics].contains(problem)
         // Deletion is no advice for a topic that other nodes may still serve.
         let isGone = problem == .unregisteredTopics || group.isEmpty
-        let unrouted = isGone ? reports.compactMap(\.outage.unrouted).filter(topics.contains).min() : nil
-        let repair = storeRepair(of: broker, topics: count == topics.count ? topics : [], spreads: false)
-        let statement = Statement(
-            problem, broker,
-            [
-                .number: "\(count)", .topics: topics.listed(of: count),
-                .nodes: namesNodes ? reports.map(\.node).listed : nil,
-                .argument: unrouted.map { commandArgument($0) },
-                .commands: problem == .unregisteredTopics ? repair.commands : nil,
-                .addresses: problem == .unregisteredTopics ? repair.slaveList : nil,
-                .deletion: problem == .unregisteredTopics && unrouted == nil ? repair.deletion : nil,
-            ])
-        var finding = ClusterFinding(
-            statement, since: reports.compactMap(\.outage.sinceMillis).max(), members: topics, blaming: first.blamed)
-        finding.unnamedMembers = count - topics.count
+        let unrouted = isGone ? outage.unrouted : nil
+        outage.head.values[.nodes] = namesNodes ? reports.map(\.node).listed : nil
+        outage.head.values[.argument] = unrouted.map { commandArgument($0) }
+        if problem == .unregisteredTopics {
+            let repair = storeRepair(for: outage, spreads: false)
+            (outage.head.values[.commands], outage.head.values[.addresses]) = (repair.commands, repair.slaveList)
+            if unrouted == nil { outage.head.values[.deletion] = repair.deletion }
+        }
+        var finding = ClusterFinding(outage, blaming: first.blamed)
         if first.blamed == nil, !broker.isEmpty {
             finding.blamed =
-                [.unregisteredTopics, .orderedOutage].contains(problem) ? .store(of: broker, statement) : .undecided
+                [.unregisteredTopics, .orderedOutage].contains(problem)
+                ? .store(of: broker, finding.statement) : .undecided
         }
         return finding
     }
 
     /// One finding for each master to which routes lead topics that it no longer has. Other findings report a master that has failed.
     var droppedTopics: [ClusterFinding] {
-        let reports = readings.flatMap { reading in
-            (reading.status?.topics?.partialOutages ?? []).filter { $0.problem.problem == .droppedTopics }
-                .map { report($0, from: reading.name) }
-        }
-        return grouped(reports, by: \.key).map { reports in
-            let (broker, outages) = (reports[0].outage.broker, reports.map(\.outage))
-            let topics = Set(outages.flatMap(\.topics)).sorted()
-            let count = outages.map(\.count).reduce(topics.count, max)
-            var repair = storeRepair(of: broker, topics: count == topics.count ? topics : [], spreads: true)
+        let dropped = reports.filter { $0.finding.problem == .droppedTopics }.map { report($0.finding, from: $0.node) }
+        return grouped(dropped, by: \.key).map { reports in
+            var finding = reports.map(\.finding).merged
+            let (broker, unrouted) = (finding.subject, finding.unrouted)
+            var repair = storeRepair(for: finding, spreads: true)
             repair.cluster = Self.cluster(of: broker, readings)
             // The commands of a spread would lift a forced drain from the topics that have no other master.
             let isForced = readings.contains { $0.status?.drain(of: broker)?.isForced == true }
-            let unrouted = outages.compactMap(\.unrouted).min()
-            let statement = Statement(
+            finding.head = Statement(
                 .droppedTopics, broker,
                 [
-                    .number: "\(count)", .topics: topics.listed(of: count), .addresses: repair.slaveList,
-                    .argument: unrouted.map { commandArgument($0) },
-                    .deletion: unrouted != nil && count == 1 ? nil : repair.deletion,
+                    .addresses: repair.slaveList, .argument: unrouted.map { commandArgument($0) },
+                    .deletion: unrouted != nil && finding.topicCount == 1 ? nil : repair.deletion,
                     .commands: isForced ? nil : repair.commands,
                 ])
-            var finding = ClusterFinding(
-                statement, since: outages.compactMap(\.sinceMillis).max(), members: topics,
-                blaming: reports[0].blamed ?? .store(of: broker, statement))
-            finding.unnamedMembers = count - topics.count
-            return finding
+            return ClusterFinding(finding, blaming: reports[0].blamed ?? .store(of: broker, finding.statement))
         }
     }
 
-    private func storeRepair(of group: String, topics: [String], spreads: Bool) -> StoreRepair {
+    private func storeRepair(for outage: NodeFinding, spreads: Bool) -> StoreRepair {
+        let (group, topics) = (outage.subject, outage.topicCount == outage.topics.count ? outage.topics : [])
         var repair = StoreRepair([group], topics: topics, spreads: spreads)
         let brokers = readings.flatMap { $0.status?.brokers ?? [] }
         repair.mqadminServers = readings.addressList
@@ -143,24 +126,6 @@ extension ClusterJudgement {
         let brokers = readings.flatMap { $0.status?.brokers ?? [] }
         let cluster = brokers.first { $0.name == group }?.cluster
         return brokers.contains { $0.cluster != cluster } ? cluster : nil
-    }
-
-    /// One finding for each problem and subject. It names the nodes that report it, unless all do.
-    static func reported(_ readings: [NodeReading]) -> [ClusterFinding] {
-        let reports = readings.flatMap { reading in
-            (reading.status?.findings ?? []).compactMap {
-                finding -> (node: String, statement: Statement, since: Int64?)? in
-                guard var statement = Statement(parameters: finding.parameters) else { return nil }
-                if statement.values[.subject] == reading.status?.node { statement.values[.subject] = reading.name }
-                return (reading.name, statement, finding.sinceMillis)
-            }
-        }
-        let answering = readings.count { $0.status != nil }
-        return grouped(reports) { [$0.statement.problem.rawValue, $0.statement.values[.subject]] }.map { reports in
-            var statement = reports[0].statement
-            if reports.count < answering { statement.values[.nodes] = reports.map(\.node).listed }
-            return ClusterFinding(statement, since: reports.compactMap(\.since).max())
-        }
     }
 }
 
@@ -190,7 +155,9 @@ extension ClusterModel.Node {
         let routed = (status?.topics?.outages ?? []).filter {
             $0.problem.problem == .unreachableTopics || $0.problem.problem == .unregisteredTopics && $0.unrouted == nil
         }
-        let outages = (routed + (status?.topics?.partialOutages ?? [])).filter { !diagnosis.refutes($0, at: name) }
+        let outages = (routed + (status?.topics?.partialOutages ?? [])).filter {
+            !diagnosis.refutes($0.finding, at: name)
+        }
         let failed = obstacles.filter { $0.obstacle == .masterFailed }
         // A drained group gets no sends for the topics that it has lost. Nodes of 0.10.0 do not report `isClosed`.
         let failing = outages.filter {
