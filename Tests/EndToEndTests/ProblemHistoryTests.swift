@@ -195,6 +195,7 @@ private final class Stage {
     private static let simulated: [Problem] = [.sharedAddress, .connectionLimit, .refusedClient]
     private static let differences: [Problem] = [
         .allNodesDown, .missing, .duplicateID, .topic, .content, .permission, .keyValue, .other, .clock, .versionOnly,
+        .settingDiffers,
     ]
 
     private static func story(of kind: Problem) -> Story? {
@@ -356,6 +357,13 @@ private final class Stage {
                 }
             } end: {
                 try $0.controller?.start()
+            }
+        case .reloadFailed:
+            Story { stage in
+                try stage.configure(0, more: "probes: {drainAftr: 5s}")
+                try stage.nodes[0].running().signal(SIGHUP)
+            } end: {
+                try $0.reload(0)
             }
         case .certificate: Story(begin: { try $0.useCertificate(days: 13) }, end: { try $0.useCertificate(days: 15) })
         case .unreadQueues:

@@ -45,10 +45,10 @@ import Testing
 
         try directory.write(valid + mistake, to: file)
         #expect(try reload() == .exit(2))
+        #expect(poll { node.errorText.contains("the configuration is invalid") }, "\(node.errorText)")
         try directory.write(valid, to: file)
         #expect(try reload() == .exit(0))
         #expect(poll { node.errorText.contains("configuration reloaded") }, "\(node.errorText)")
-        #expect(!node.errorText.contains("the configuration is invalid"))
         withExtendedLifetime(port) {}
     }
 }

@@ -46,6 +46,9 @@ package struct AccessPolicy: Sendable {
         return isInside && rules.lookup.networks.contain(origin)
     }
 
+    /// Whether the origin is this host or that of another node.
+    package func isNodeHost(_ origin: RequestOrigin) -> Bool { isInCluster(origin, or: .loopback) }
+
     private func isInCluster(_ origin: RequestOrigin, or networks: Networks) -> Bool {
         Networks(networks.blocks + nodeHosts + ownAddresses).contain(origin)
     }
@@ -120,7 +123,7 @@ package struct AccessPolicy: Sendable {
         let needsAccount = rules.register.needsAccount || accounts != nil
         let allowed = needsAccount ? Demand.account(setting: "accountsFile") : .nothing
         if Self.changesDrain(header) {
-            if isInCluster(origin, or: .loopback), admits(.lookup, from: origin) { return allowed }
+            if isNodeHost(origin), admits(.lookup, from: origin) { return allowed }
             guard needsAccount else { return .otherAddress(remark: remarkOnDrain(origin)) }
         }
         if admits(.register, from: origin) { return allowed }

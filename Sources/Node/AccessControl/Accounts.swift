@@ -1,4 +1,5 @@
 import Basics
+import COpenSSL
 
 /// Somebody who can sign requests.
 package struct Account: Hashable, Sendable {
@@ -61,6 +62,29 @@ package struct Accounts: Hashable, Sendable {
     /// Whether any account has the class.
     package func has(_ requestClass: RequestClass) -> Bool {
         byKey.values.contains { $0.classes.contains(RequestClasses(requestClass)) }
+    }
+
+    /// A text that is equal for equal accounts, whatever their order; nil if OpenSSL cannot compute it.
+    ///
+    /// It is one value for all accounts together, made with scrypt (RFC 7914). So even without a key, a guess must have every
+    /// name and every secret right, and costs 16 MiB and tens of milliseconds.
+    ///
+    /// - Parameter key: a secret without which no guess can be tested; may be empty.
+    package func digest(key: [UInt8]) -> String? {
+        var content: [UInt8] = []
+        for (name, account) in byKey.sorted(by: { $0.key < $1.key }) {
+            let networks = Set(account.networks.blocks.map(\.description)).sorted().joined(separator: " ")
+            // No part has a zero byte.
+            for part in [name, "\(account.classes.rawValue)", networks] { content += Array(part.utf8) + [0] }
+            content += account.secretKey.bytes + [0]
+        }
+        let (text, salt) = (content.map { CChar(truncatingIfNeeded: $0) }, Array("hearsay accounts".utf8) + key)
+        var digest = [UInt8](repeating: 0, count: 8)
+        guard EVP_PBE_scrypt(text, text.count, salt, salt.count, 1 << 14, 8, 1, 0, &digest, digest.count) == 1 else {
+            ERR_clear_error()
+            return nil
+        }
+        return String(digest.reduce(UInt64(0)) { $0 << 8 | UInt64($1) }, radix: 16)
     }
 
     /// The account with an access key in UTF-8; nil for what is no key of any.

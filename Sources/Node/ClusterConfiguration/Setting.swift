@@ -26,6 +26,20 @@ package struct Setting: Sendable {
     /// Those that concern a node: all but the ones of stand-in brokers and clients.
     package static let ofNode = all.filter { !$0.key.hasPrefix("brokers.") && $0.key != "timings.routePoll" }
 
+    /// Whether all nodes should have the same value, so that `hearsay status` compares it.
+    ///
+    /// A node's own are its entry in the list of nodes, the names of its host and the paths of its files. The list of nodes and
+    /// the views have their own comparisons.
+    package var isShared: Bool {
+        !(key.hasPrefix("nodes.") || form == .path || form == .paths || ["http.hosts", "peers", "views"].contains(key))
+    }
+
+    /// The same text for all lists with the same items, whatever their order.
+    package func normalized(_ value: String) -> String {
+        guard form == .list, value.hasPrefix("[") else { return value }
+        return Self.list(Set(value.dropFirst().dropLast().split(separator: ", ")).sorted()) { String($0) }
+    }
+
     /// Every key of the file once (`ClusterConfiguration.knownKeys`), and `peers`.
     package static let all: [Setting] =
         clusterRows + timingRows + limitRows + gossipRows + probeRows + httpRows + tlsRows + accessRows + nameServerRows

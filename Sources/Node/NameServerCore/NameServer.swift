@@ -52,6 +52,9 @@ package struct NameServer: ~Copyable {
     /// Decides which brokers are in the routes, and when they leave the tables.
     package var detector: FailureDetector { _read { yield registry.detector } }
 
+    /// The shell's settings in force, for the node's status.
+    package var sharedSettings: [NodeStatus.Setting] = []
+
     /// The shell's warnings, for the node's status.
     package var warnings: [NodeWarning] = []
     /// The node's findings for its next status, and those of them that are not about the tables.

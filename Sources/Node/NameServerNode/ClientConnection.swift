@@ -302,7 +302,7 @@ final class ClientConnection: StreamHandler {
         } else if code >= RequestCode.getNodeStatus {
             awaitsFirstLookup = false
             if node.refusesWithoutStore(&output) { return true }
-            if !node.header.isResponse, !node.header.isOneway, node.answerStatus(&output) { return true }
+            if !node.header.isResponse, !node.header.isOneway, node.answerStatus(to: origin, &output) { return true }
         } else if code <= RequestCode.deleteKVConfig || code == RequestCode.getKVListByNamespace {
             if node.refusesWithoutStore(&output) || node.refusesUnorderedWrite(of: self, &output) { return true }
         }

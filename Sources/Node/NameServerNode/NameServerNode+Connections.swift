@@ -53,6 +53,7 @@ extension NameServerNode: ListenerHandler {
     /// A request changed settings: how long a connection may be idle is asked for those that come now.
     func settingsChanged() {
         if settings.serverChannelMaxIdleTimeSeconds != idleSeconds { useIdleTimeout(settings.idleTimeout) }
+        settingsInForce.update()
     }
 
     func useIdleTimeout(_ timeout: Duration?) {

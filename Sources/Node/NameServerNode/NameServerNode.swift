@@ -76,6 +76,9 @@ package final class NameServerNode {
     /// Connections of brokers, clients and tools so far.
     var connectionCounts = ConnectionCounts()
     private(set) lazy var findings = NodeFindings(node: self)
+    private(set) lazy var settingsInForce = SettingsInForce(node: self)
+    /// Nil unless the last reload by signal has failed.
+    var refusedReload: FailedReload?
     private(set) lazy var pauses = PauseDetector(node: self)
     private lazy var removalTimer = RemovalTimer(node: self) {
         $0.core.removeDue(
@@ -146,7 +149,11 @@ package final class NameServerNode {
         tls?.start()
         access.onHostsChanged = { [unowned self] in for connection in connections.values { connection.policyChanged() }
         }
-        access.onAccountsChanged = { [unowned self] in refusedBrokers.rulesChanged() }
+        access.onAccountsChanged = { [unowned self] in
+            refusedBrokers.rulesChanged()
+            settingsInForce.update()
+        }
+        settingsInForce.update()
         access.start()
         hosts.refresh()
         scanTimer.start(at: platform.now + options.scanInterval)
@@ -283,7 +290,7 @@ package final class NameServerNode {
     }
 
     /// Answers Hearsay's own requests, but for GET_NODE_STATUS, for which it prepares the core. Returns whether an answer was written.
-    func answerStatus(_ output: inout ByteWriter) -> Bool {
+    func answerStatus(to origin: RequestOrigin, _ output: inout ByteWriter) -> Bool {
         func respond(_ body: (inout ByteWriter) -> Void) -> Bool {
             let mark = ResponseFrame.begin(
                 &output, code: ResponseCode.success, opaque: header.opaque, remark: nil, fields: .absent)
@@ -305,6 +312,7 @@ package final class NameServerNode {
             core.warnings = ReadinessReport(self).problems
             core.scanTopics(now: platform.now, wallTime: platform.wallTime)
             core.reportedFindings = (findings.all(), findings.own)
+            core.sharedSettings = settingsInForce.report(to: origin)
         case RequestCode.getAllKVConfig:
             return respond { $0.append(KVConfigFile(configTable: core.keyValueTable).encoded()) }
         case RequestCode.getHistory:

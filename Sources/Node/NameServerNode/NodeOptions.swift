@@ -74,6 +74,9 @@ package struct NodeOptions: Sendable {
     /// TLS on the remoting port; nil = `disabled`: TLS connections are closed.
     package var tls: RemotingTLSOptions?
 
+    /// The settings that the status lists for a comparison with other nodes; nil (the default) for none.
+    package var shared: SharedSettings?
+
     /// The defaults above around the given properties.
     package init(properties: NamesrvProperties) {
         self.properties = properties

@@ -40,6 +40,8 @@ extension NameServerNode {
         if let gossip = new.gossip { self.gossip?.reconfigure(gossip) }
         if let http = new.http { self.http?.reconfigure(http) }
         hosts.refresh()
+        settingsInForce.reload(new.shared)
+        refusedReload = nil
         for id in connections.keys.sorted() {
             connections[id]?.policyChanged()
             connections[id]?.tlsChanged(hasNewAuthority: old.tls?.authority != tls?.options.authority)

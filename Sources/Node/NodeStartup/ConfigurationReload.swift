@@ -35,7 +35,8 @@ final class ConfigurationReload {
             for notice in new.notices { logger.warning(notice, metadata: ["event": "reload"]) }
             report(changes)
         } catch let errors as ConfigurationErrors {
-            refused(errors.errors.map(\.description))
+            let place = errors.errors.first.map { "\($0.file)\($0.line.map { ":\($0)" } ?? "")" }
+            refused(errors.errors.map(\.description), at: place)
         } catch {
             refused(["\(error)"])
         }
@@ -118,7 +119,8 @@ final class ConfigurationReload {
             metadata: ["event": "reload", "changed": "\(changes.count - waiting)", "restart": "\(waiting)"])
     }
 
-    private func refused(_ faults: [String]) {
+    private func refused(_ faults: [String], at place: String? = nil) {
+        server.reloadFailed(at: place)
         for fault in faults { logger.error("\(fault)", metadata: ["event": "reload"]) }
         logger.error("the configuration is invalid; nothing has changed", metadata: ["event": "reload"])
     }

@@ -15,9 +15,9 @@ package struct NodeCheck {
     /// What may, or what could not be looked at.
     package private(set) var remarks: [String] = []
 
-    /// Whether systemd runs the check before a reload; it gives MAINPID to ExecReload. The check then has the node's user, and
+    /// Whether systemd runs the check for a reload; it gives MAINPID to ExecReload. The check then has the node's user, and
     /// must fail for what the reload would refuse.
-    private static var precedesReload: Bool { environment("MAINPID") != nil }
+    private static var isForReload: Bool { environment("MAINPID") != nil }
 
     /// A file that a configuration names, and under which key.
     struct NamedFile: Hashable {
@@ -37,7 +37,7 @@ package struct NodeCheck {
             guard access(named.path, R_OK) != 0 else { continue }
             let error = errno
             isReadable = false
-            if error == EACCES, !Self.precedesReload {
+            if error == EACCES, !Self.isForReload {
                 remarks.append(
                     "\(place) cannot be read by this user, so it was not checked; the node's user must be able to read it"
                 )
@@ -136,7 +136,7 @@ extension NodeCheck {
             folder: source.values.first { $0.key == "nodes.dataDirectory" && !$0.value.isEmpty }?.value,
             ports: own.map { Address(host: bind ?? $0.host, port: $0.port) } + (node.http.map { [$0] } ?? [])
         ) {
-            if Self.precedesReload, let file = source.rocketMQ?.file { try ConfigurationReload.check(file.path) }
+            if Self.isForReload, let file = source.rocketMQ?.file { try ConfigurationReload.check(file.path) }
             let options = try ServeConfiguration(source).options
             try source.rocketMQ?.controller?.checkPorts(of: options)
             return options

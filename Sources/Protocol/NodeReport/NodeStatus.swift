@@ -139,6 +139,25 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         }
     }
 
+    /// The value in force of a setting that all nodes should share.
+    package struct Setting: Codable, Hashable, Sendable {
+        package var key: String
+        /// Equal values have equal texts within one release.
+        package var value: String
+        /// Whether `value` is a digest, which is not to be shown.
+        package var isSecret: Bool?
+        /// The gossip key that the digest was made with. Digests of different keys cannot be compared.
+        package var keyID: String?
+        /// How long the value has been in force.
+        package var sinceMillis: Int64 = 0
+
+        package init(key: String, value: String) { (self.key, self.value) = (key, value) }
+
+        package init(secret key: String, digest: String, keyID: String? = nil) {
+            (self.key, value, isSecret, self.keyID) = (key, digest, true, keyID)
+        }
+    }
+
     /// An address view.
     package struct View: Codable, Hashable, Sendable {
         package var name: String
@@ -232,6 +251,8 @@ package struct NodeStatus: Codable, Hashable, Sendable {
     /// The groups that take no sends, except where they are a topic's last writable broker.
     package var obstacles: [GroupObstacle] = []
     package var views: [View]?
+    /// Sorted by key.
+    package var settings: [Setting]?
     package var missingTopics: [MissingTopic]?
     package var brokenOrders: [BrokenOrder]?
     package var findings: [Finding]?

@@ -23,7 +23,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case missingController
     case noLink, shutOut, nodeMisfit, otherLabel, otherKey, unlistedNode, otherProtocol, duplicateNode
     case otherTimings, certificate, storage, forbiddenStore, unsavedKeyValues, unsavedHistory, oldNodeList, clock
-    case noPeers, versionOnly
+    case noPeers, reloadFailed, settingDiffers, versionOnly
     // Notices.
     case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, drained, wiped, unreadQueues,
         missingTopic
@@ -326,6 +326,23 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 several: Text(
                     "{count} nodes have enableControllerInNamesrv=true, but no controller runs for them",
                     "{count} 个节点设置了 enableControllerInNamesrv=true，但其 Controller 没有运行"))
+        case .reloadFailed:
+            Entry(
+                sentence: Text(
+                    "the last reload of {subject} has failed[ ({detail})], so it runs with its previous configuration",
+                    "节点 {subject} 上一次重新加载配置失败[（{detail}）]，仍在使用之前的配置"),
+                advice: Text(
+                    "read the error in the log of {subject}, fix it, and reload again. Do not restart the node before that, because it may not start",
+                    "请在 {subject} 的日志中查看错误，修正后再次重新加载。在此之前请勿重启该节点，否则它可能无法启动。"))
+        case .settingDiffers:
+            Entry(
+                sentence: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in the setting {subject}[: {theirs} instead of {ours}]",
+                    "{nodes*} 的配置项 {subject} 与 {others*} 不一致[：前者为 {theirs}，后者为 {ours}]"),
+                advice: Text(
+                    "give every node the same value, and reload it; restart it if its log asks for that. Flags, variables and hearsay admin config set override the file. Of keys and accounts, the content is compared",
+                    "请为所有节点设置相同的值并重新加载；如果日志提示需要重启，请重启该节点。命令行参数、环境变量和 hearsay admin config set 会覆盖配置文件中的值。密钥和账号比较的是文件内容。"
+                ))
         case .certificate:
             Entry(
                 alert: "HearsayCertificateExpiring",

@@ -25,6 +25,7 @@ import Testing
         var changes = CertificateChanges(used: Self.files(1, 1, 1))
         changes.failed(Self.files(2, 2, 1))
         #expect(changes.wanted(Self.files(2, 2, 1)) == nil)
+        #expect(changes.isRefused(Self.files(2, 2, 1)) && !changes.isRefused(Self.files(1, 1, 1)))
         #expect(changes.wanted(Self.files(2, 3, 1)) == Self.files(2, 3, 1))
         changes.loaded(Self.files(2, 3, 1))
         #expect(changes.used == Self.files(2, 3, 1))

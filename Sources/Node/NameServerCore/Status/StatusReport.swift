@@ -26,6 +26,7 @@ enum StatusReport {
             encodeTroubles(at: arrival.wallTime, node, to: &json)
             encodeDrains(at: arrival.wallTime, node, to: &json)
             json.member("views", unlessEmpty: node.viewReports(now: arrival.now))
+            json.member("settings", unlessEmpty: node.sharedSettings)
             json.member("brokenOrders", unlessEmpty: node.brokenOrders.map(NodeStatus.BrokenOrder.init))
             let missing = CallerReport.missingTopics(now: arrival.now, node).prefix(20)
             json.member(

@@ -13,6 +13,9 @@ final class AccountsWatch {
     /// Hears the accounts of a changed file.
     var onChange: ((Accounts) -> Void)?
 
+    /// Since when the file has had a content that cannot be used; nil if it can.
+    private(set) var refusedSince: Instant?
+
     let source: AccountsSource
     private let platform: any Platform
     private let log: NodeLog
@@ -55,9 +58,11 @@ final class AccountsWatch {
         seen = found
         do throws(PlatformError) {
             let accounts = try parse(found)
+            refusedSince = nil
             onChange?(accounts)
             log.accountsRead(source.path, count: accounts.count)
         } catch {
+            refusedSince = refusedSince ?? platform.now
             log.accountsRefused(error)
         }
     }

@@ -41,6 +41,9 @@ final class NodeAccess {
 
     func stop() { accounts?.stop() }
 
+    /// See `AccountsWatch.refusedSince`.
+    var accountsRefusedSince: Instant? { accounts?.refusedSince }
+
     // MARK: Change
 
     /// What other options come to, with their accounts read.

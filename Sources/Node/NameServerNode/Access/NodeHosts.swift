@@ -28,7 +28,10 @@ final class NodeHosts {
             + [node.listedAddress, node.gossip?.options.discovery].compactMap { $0 }
     }
 
-    private var isNeeded: Bool { !isStopped && node.access.policy.rules.trustsNodes }
+    /// With accounts, `SettingsInForce` needs the addresses too.
+    private var isNeeded: Bool {
+        !isStopped && (node.access.policy.rules.trustsNodes || node.access.policy.accounts != nil)
+    }
 
     /// Reads the interfaces, and looks all names up again.
     func refresh() {

@@ -35,6 +35,7 @@ final class GossipShell {
     /// Nil for plaintext.
     private let tls: GossipTLS?
     var certificateExpiry: WallTime? { tls?.server.expiry }
+    var certificateRefusedSince: Instant? { tls?.refusedSince }
     unowned let node: NameServerNode
     private let log: NodeLog
     /// By contact.

@@ -1,3 +1,4 @@
+import Basics
 import Platform
 import SecureTransport
 
@@ -34,6 +35,9 @@ final class GossipTLS {
     func use(_ security: GossipOptions.Security) {
         if case .tls(let server, let client) = security { (self.server, self.client) = (server, client) }
     }
+
+    /// See `CertificateWatch.refusedSince`.
+    var refusedSince: Instant? { watch?.refusedSince }
 
     func start() { watch?.start() }
     func stop() { watch?.stop() }

@@ -38,6 +38,10 @@ extension HTTPShell {
         text.single(
             "hearsay_ready", .gauge, readiness.isReady,
             "1 if clients should use this node. If it is 0, /readyz gives the reason.")
+        text.single(
+            "hearsay_config_last_reload_successful", .gauge, node.failedReload == nil,
+            "0 if the last reload of the configuration, the accounts or a certificate has failed, and otherwise 1. The log has the error."
+        )
         text.family(
             "hearsay_certificate_expiry_time_seconds", .gauge,
             "When the certificate of a port (remoting or gossip) expires, in seconds since 1970.")

@@ -98,6 +98,7 @@ final class NodeFindings {
         }
         if let missing = controller?.problem(of: node.name) { found.append(missing) }
         if let lone = sharedName.problem { found.append(lone) }
+        if let (statement, since) = node.failedReload { found.append((statement, since)) }
         return found
             + (sharedAddresses + expiringCertificates + node.inspectTables { $0.unreadQueues }).map { ($0, nil) }
     }

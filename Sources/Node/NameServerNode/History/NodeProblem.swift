@@ -62,6 +62,7 @@ enum NodeProblem {
         case .refusedClient: return ended("no request of \(subject) has been refused for a minute")
         case .connectionLimit: return ended("this node no longer closes connections at its limit")
         case .missingController: return ended("the controller of this node is no longer missing")
+        case .reloadFailed: return ended("this node has loaded its configuration without an error")
         case .certificate: return ended("this node has a new certificate")
         case .unreadQueues: return ended("topic \(subject) no longer has more write queues than read queues")
         case .silentBroker:

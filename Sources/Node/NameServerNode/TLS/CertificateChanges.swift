@@ -17,12 +17,20 @@ struct CertificateChanges {
 
     /// What to load now that the files hold `found`; nil when nothing.
     func wanted(_ found: Contents) -> Contents? {
+        let next = next(found)
+        return next == used || next == refused ? nil : next
+    }
+
+    /// Whether the files still hold what could not be loaded.
+    func isRefused(_ found: Contents) -> Bool { next(found) == refused }
+
+    private func next(_ found: Contents) -> Contents {
         var next = used
         if found.certificate != used.certificate, found.privateKey != used.privateKey {
             (next.certificate, next.privateKey) = (found.certificate, found.privateKey)
         }
         next.authority = found.authority
-        return next == used || next == refused ? nil : next
+        return next
     }
 
     /// `wanted` was loaded.

@@ -25,6 +25,9 @@ final class CertificateWatch {
     /// How often the files are looked at. RocketMQ does it twice a second.
     static let interval: Duration = .milliseconds(500)
 
+    /// Since when the files have had a content that cannot be used; nil if they can.
+    private(set) var refusedSince: Instant?
+
     private let paths: Paths
     private let platform: any Platform
     private let log: NodeLog
@@ -50,7 +53,9 @@ final class CertificateWatch {
     private func look() {
         start()
         // A file that is being replaced may be missing for a moment.
-        guard let found = try? paths.read(from: platform.files), let wanted = changes.wanted(found) else { return }
+        guard let found = try? paths.read(from: platform.files) else { return }
+        defer { refusedSince = changes.isRefused(found) ? refusedSince ?? platform.now : nil }
+        guard let wanted = changes.wanted(found) else { return }
         do throws(SecureTransportError) {
             try use(wanted)
             changes.loaded(wanted)

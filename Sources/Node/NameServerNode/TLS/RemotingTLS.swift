@@ -55,6 +55,9 @@ final class RemotingTLS {
     /// When the certificate in use expires; nil if it is a generated one.
     var expiry: WallTime? { context?.expiry }
 
+    /// See `CertificateWatch.refusedSince`.
+    var refusedSince: Instant? { watch?.refusedSince }
+
     /// Begins to look for changes of the files.
     func start() { watch?.start() }
 

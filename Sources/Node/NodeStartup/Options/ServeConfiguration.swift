@@ -36,6 +36,7 @@ package struct ServeConfiguration {
         if let bind { configuration.options.bind(to: bind) }
         try configuration.apply(command)
         try source.rocketMQ?.controller?.checkPorts(of: configuration.options)
+        configuration.options.shared = SharedSettings(configuration)
         return configuration
     }
 

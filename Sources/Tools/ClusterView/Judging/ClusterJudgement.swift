@@ -26,11 +26,12 @@ struct ClusterJudgement {
         // A misfit is the reason why a node has no peer.
         let lists = oldLists + (misfits.isEmpty ? Self.loneNodes(readings) : [])
         let nodes = allNodesDown + readings.flatMap(node) + misfits + lists
+        let settings = Self.differingSettings(readings, besides: misfits)
         let topics = outages(rows) + droppedTopics + differingRoutes(model.differences)
         let groups = brokers(rows) + unprobed(rows) + merged
         // A topic that has lost its route is more than a name that clients ask for in vain.
         let lost = Set(topics.flatMap { $0.members ?? [] })
-        return (nodes + topics + groups).filter {
+        return (nodes + settings + topics + groups).filter {
             $0.kind != .missingTopic || $0.level != .notice || !lost.contains($0.statement.values[.subject] ?? "")
         }.sorted {
             ($0.rank, $0.subject, $0.cluster ?? "", $0.text) < ($1.rank, $1.subject, $1.cluster ?? "", $1.text)
