@@ -10,7 +10,7 @@ import Testing
         "docs/migration.md", "docs/deploying.md", "docs/operations.md", "docs/configuration.md", "docs/gossip-modes.md",
         "docs/routing.md", "docs/upgrading.md", "docs/troubleshooting.md", "docs/security.md", "deploy/README.md",
         "docs/getting-started.md", "docs/fast-failover.md", "README.md", "docs/doctor.md",
-        "docs/monitoring.md", "docs/topics.md", "docs/lab/survey.md", "docs/lab/README.md",
+        "docs/monitoring.md", "docs/alerts.md", "docs/topics.md", "docs/lab/survey.md", "docs/lab/README.md",
     ]
 
     @Test func bothREADMEsHaveTheSameCommandsAndFigures() throws {

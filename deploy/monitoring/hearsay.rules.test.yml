@@ -66,6 +66,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: hearsay, instance: "ns-2:9878", severity: warning}
             exp_annotations:
+              runbook_url: file:///usr/share/doc/hearsay/docs/alerts.md#hearsaylinkcut
               summary: >-
                 ns-2:9878 receives no heartbeats from 60 broker(s)
               description: >-
@@ -137,6 +138,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: hearsay, broker: broker-a, id: "0", severity: warning}
             exp_annotations:
+              runbook_url: file:///usr/share/doc/hearsay/docs/alerts.md#hearsaygroupwithoutmaster
               summary: >-
                 No master in broker group broker-a
               description: >-
@@ -222,6 +224,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: hearsay, broker: broker-a, id: "1", severity: warning}
             exp_annotations:
+              runbook_url: file:///usr/share/doc/hearsay/docs/alerts.md#hearsaybrokerlost
               summary: >-
                 broker-a:1 disappeared without unregistering
               description: >-
@@ -863,8 +866,358 @@ tests:
         exp_alerts:
           - exp_labels: {job: hearsay, severity: warning, kind: access, broker: "a:0", host: 203.0.113.9, reason: not allowed, setting: LINE}
             exp_annotations:
+              runbook_url: file:///usr/share/doc/hearsay/docs/alerts.md#hearsayregistrationsrefused
               summary: The nodes refuse the registrations of a:0 from 203.0.113.9
               description: >-
                 An access rule or the TLS mode keeps the broker out, so it leaves the routes: not allowed.
                 If it belongs to this cluster, change the rule at every node. LINE
       - {alertname: HearsayRegistrationsRefused, eval_time: 2m, exp_alerts: []}
+  - name: two teams have an outage each
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
+        values: 1x30
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
+        values: 0 1x4 2x4 0x5
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
+        values: 0 1x9 0x5
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d",rocketmq_cluster="Shop"}
+        values: _ 1x9 stale
+      - series: hearsay_finding{job="hearsay",instance="ns-2",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d",rocketmq_cluster="Shop"}
+        values: _ 1x9 stale
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="pay-a",topic="Bills",broker="pay-a",rocketmq_cluster="Pay"}
+        values: _x6 1x4 stale
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="droppedTopics",level="warning",subject="shop-a",topic="Orders",broker="shop-a",rocketmq_cluster="Shop"}
+        values: 1x15
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 20s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 80s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Bills", broker="pay-a", rocketmq_cluster="Pay"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 110s
+        exp_samples: []
+    external_labels: {hearsay_manual: "https://git.example.com/hearsay"}
+    alert_rule_test:
+      - eval_time: 30s
+        alertname: HearsayTopicsUnwritable
+        exp_alerts:
+          - exp_labels: {job: hearsay, severity: critical, topic: Search, broker: shop-d, rocketmq_cluster: Shop}
+            exp_annotations:
+              runbook_url: https://git.example.com/hearsay/docs/alerts.md#hearsaytopicsunwritable
+              summary: Topic Search cannot be written at broker group shop-d in RocketMQ cluster Shop
+              description: >-
+                At least one node has no working master for a topic in use, at its main port or in an address view. A node that is cut
+                off reports the same, although the masters run. Run hearsay status, which names the cause, before you change a broker.
+  - name: nodes differ in the labels of one outage, and the node with all labels stops reporting it
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
+        values: 1x30
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-3"}
+        values: 1x30
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
+        values: 0 1x20
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
+        values: 0 1x4 0x15
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-3"}
+        values: 0 1x20
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d"}
+        values: _ 1x20
+      - series: hearsay_finding{job="hearsay",instance="ns-2",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d",rocketmq_cluster="Shop"}
+        values: _ 1x4 stale
+      - series: hearsay_finding{job="hearsay",instance="ns-3",problem="topicOutage",level="critical",topic="Search"}
+        values: _ 1x20
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 60s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 200s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+  - name: labels that arrive later neither delay nor repeat a page
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
+        values: 1x30
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
+        values: 0 1x20
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
+        values: 0 0 1x19
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d"}
+        values: _ 1x20
+      - series: hearsay_finding{job="hearsay",instance="ns-2",problem="topicOutage",level="critical",subject="shop-e",topic="Search",broker="shop-e",rocketmq_cluster="Shop"}
+        values: _ _ 1x19
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 200s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d"}', value: 1}
+  - name: only a restarted node is asked for the topic, and another node knows the RocketMQ cluster
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
+        values: 1x30
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
+        values: 0 1x9
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
+        values: 0x10
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d"}
+        values: _ 1x9
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2",problem="lost",broker="shop-d",id="0",rocketmq_cluster="Shop"}
+        values: 1x10
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+  - name: an outage in a view does not hide a later one at the main port
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
+        values: 1x30
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
+        values: 1x10
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
+        values: 0 1x9
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="viewOutage",level="critical",subject="outside",topic="Search"}
+        values: 1x10
+      - series: hearsay_finding{job="hearsay",instance="ns-2",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d",rocketmq_cluster="Shop"}
+        values: _ 1x9
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 20s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", view="outside"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", view="outside"}', value: 1}
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+  - name: with a node of 0.10.0, an outage pages once and without names, until that node is upgraded
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
+        values: _x11 1x9
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
+        values: 0 1x20
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
+        values: 0x4 1x3 stale _ 0x9
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d",rocketmq_cluster="Shop"}
+        values: _ 1x20
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 20s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 70s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 100s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 130s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+  - name: topics beyond the limit share one alert
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
+        values: 0 5000x9
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d",rocketmq_cluster="Shop"}
+        values: _ 1x9
+      - series: hearsay_findings_omitted{job="hearsay",instance="ns-1",problem="topicOutage"}
+        values: _ 4999x9
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 20s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical"}', value: 1}
+  - name: an outage that a node counts but does not name pages too
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
+        values: 1x30
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
+        values: 0 1x9
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
+        values: 0 1x9
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d",rocketmq_cluster="Shop"}
+        values: _ 1x9
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
+          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical"}', value: 1}
+  - name: a critical problem names its subject, unless it is beyond the limit
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
+        values: 1x30
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-1",problem="sharedAddress"}
+        values: 0 1x9
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-2",problem="sharedAddress"}
+        values: 0 0 1x8
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="sharedAddress",level="critical",subject="10.0.0.5:10911"}
+        values: _ 1x9
+      - series: hearsay_finding{job="hearsay",instance="ns-2",problem="sharedAddress",level="critical",subject="10.0.0.5:10911",rocketmq_cluster="Shop"}
+        values: _ _ 1x8
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-1",problem="addressClash"}
+        values: 0 1x9
+      - series: hearsay_findings_omitted{job="hearsay",instance="ns-1",problem="addressClash"}
+        values: _ 1x9
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 20s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="sharedAddress", subject="10.0.0.5:10911"}', value: 1}
+          - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="addressClash"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 90s
+        exp_samples:
+          - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="sharedAddress", subject="10.0.0.5:10911"}', value: 1}
+          - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="addressClash"}', value: 1}
+  - name: with a node of 0.10.0, a critical problem pages once
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1x30
+      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
+        values: 0x10
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-1",problem="sharedAddress"}
+        values: 0 1x9
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-2",problem="sharedAddress"}
+        values: 0 0 1x8
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="sharedAddress",level="critical",subject="10.0.0.5:10911"}
+        values: _ 1x9
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="sharedAddress"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 90s
+        exp_samples:
+          - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="sharedAddress"}', value: 1}
+  - name: a broker keeps its RocketMQ cluster when the node that knows it restarts
+    interval: 10s
+    input_series:
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-1"}
+        values: 0 1x20
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-2"}
+        values: 0 1x20
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1",problem="masterless",broker="shop-d",id="0"}
+        values: _ 1x20
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2",problem="masterless",broker="shop-d",id="0",rocketmq_cluster="Shop"}
+        values: _ 1x2 stale
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2",problem="masterless",broker="shop-d",id="0"}
+        values: _x4 1x17
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 60s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 70s
+        exp_samples:
+          - {labels: '{alertname="HearsayGroupWithoutMaster", severity="warning", broker="shop-d", id="0", rocketmq_cluster="Shop"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 200s
+        exp_samples:
+          - {labels: '{alertname="HearsayGroupWithoutMaster", severity="warning", broker="shop-d", id="0", rocketmq_cluster="Shop"}', value: 1}
+  - name: masters of two RocketMQ clusters alternate under one name, and page once
+    interval: 10s
+    input_series:
+      - series: hearsay_contested_brokers{job="hearsay",instance="ns-1"}
+        values: 1x3
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1",problem="contested",broker="shop-d",id="0",rocketmq_cluster="Shop"}
+        values: 1 stale 1 stale
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1",problem="contested",broker="shop-d",id="0",rocketmq_cluster="Staging"}
+        values: _ 1 stale 1
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 0s
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokersContested", severity="critical", broker="shop-d", id="0", rocketmq_cluster="Shop"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 10s
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokersContested", severity="critical", broker="shop-d", id="0", rocketmq_cluster="Shop"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokersContested", severity="critical", broker="shop-d", id="0", rocketmq_cluster="Shop"}', value: 1}
+  - name: a reload fails, and topics are in several RocketMQ clusters
+    interval: 10s
+    input_series:
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
+        values: 1 0x8 1x5
+      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
+        values: 1x30
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="sharedTopic",level="warning",subject="Orders",topic="Orders"}
+        values: _ 1x8 stale
+      - series: hearsay_finding{job="hearsay",instance="ns-2",problem="sharedTopic",level="warning",subject="Orders",topic="Orders"}
+        values: _ 1x8 stale
+      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="sharedTopic",level="notice",subject="Audit",topic="Audit"}
+        values: 1x15
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 60s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 70s
+        exp_samples:
+          - {labels: '{alertname="HearsayReloadFailed", severity="warning", instance="ns-1"}', value: 1}
+          - {labels: '{alertname="HearsayTopicInSeveralClusters", severity="warning", topic="Orders"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 100s
+        exp_samples: []

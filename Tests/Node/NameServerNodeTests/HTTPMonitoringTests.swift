@@ -33,8 +33,13 @@ import Testing
         return names
     }
 
+    /// The name of a recording rule has colons, and `rocketmq_cluster` is a label.
+    private func isMetric(_ word: String) -> Bool {
+        ["hearsay_", "rocketmq_", "process_"].contains(where: word.hasPrefix) && word != "rocketmq_cluster"
+    }
+
     private func names(in text: String) -> Set<String> {
-        Set(text.matches(of: /\b(?:hearsay|rocketmq|process)_[a-z_]+\b/).map { String($0.0) })
+        Set(text.matches(of: /[\w:]+/).map { String($0.0) }.filter(isMetric))
     }
 
     /// The expressions of the dashboard, with Grafana's variables filled in.
@@ -53,7 +58,7 @@ import Testing
         #expect(expressions.count >= 20)
         let shown = names(in: expressions.joined(separator: "\n"))
         #expect(shown.isSubset(of: metrics), "\(shown.subtracting(metrics))")
-        let rules = try file("hearsay.rules.yml").split(separator: "\n").filter { $0.contains(" expr: ") }
+        let rules = try file("hearsay.rules.yml").matches(of: /\sexpr: .*(?:\n {10}.*)*/).map { String($0.0) }
         let alarmed = names(in: rules.joined(separator: "\n")).filter { !$0.hasPrefix("hearsay_doctor_") }
         #expect(rules.count >= 15 && alarmed.isSubset(of: metrics), "\(alarmed.subtracting(metrics))")
     }
@@ -65,6 +70,18 @@ import Testing
         let selector = #"cluster=~"$cluster",namespace=~"$namespace",service=~"$service""#
         let panels = try expressions()
         #expect(panels.filter { !$0.contains(selector) } == [])
+    }
+
+    @Test func everyAlertLinksToItsSectionAndEverySectionHasAnAlert() throws {
+        let rules = try file("hearsay.rules.yml").split(separator: "- alert: ").dropFirst()
+        let alerts = rules.map { String($0.prefix(while: \.isLetter)) }
+        let base = #"runbook_url: '{{ or $externalLabels.hearsay_manual "file:///usr/share/doc/hearsay" }}"#
+        for (alert, rule) in zip(alerts, rules) {
+            #expect(rule.contains("\(base)/docs/alerts.md#\(alert.lowercased())'\n"), "\(alert)")
+        }
+        let page = try String(contentsOfFile: Repository.path("docs/alerts.md"), encoding: .utf8)
+        let sections = page.matches(of: /\n### (.*)\n\n[^#]/).map { String($0.1) }
+        #expect(alerts.count > 30 && sections.sorted() == Set(alerts).sorted())
     }
 
     @Test func theMemoryAlertFiresBelowTheLimitOfTheManifests() throws {

@@ -141,7 +141,7 @@ import Testing
             The most harmful problems come first. Words in capitals stand for names and numbers. NAME is the node, broker, topic or view that the problem is about.
 
             - The [level](monitoring.md#levels) is the one that `status` shows. One exception: if the list of nodes that you give to a command differs from the lists of all nodes, that is only a notice.
-            - The [alert](metrics.md#alerts) fires in Prometheus if the problem lasts. Several problems can share an alert, which then has the lowest of their levels.
+            - The [alert](alerts.md) fires in Prometheus if the problem lasts. Several problems can share an alert, which then has the lowest of their levels.
               So a critical problem may raise only a warning.
 
             | problem | level | alert | what to do |
