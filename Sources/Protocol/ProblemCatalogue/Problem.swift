@@ -328,6 +328,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{count} 个节点设置了 enableControllerInNamesrv=true，但其 Controller 没有运行"))
         case .reloadFailed:
             Entry(
+                alert: "HearsayReloadFailed",
                 sentence: Text(
                     "the last reload of {subject} has failed[ ({detail})], so it runs with its previous configuration",
                     "节点 {subject} 上一次重新加载配置失败[（{detail}）]，仍在使用之前的配置"),
