@@ -366,6 +366,16 @@ private final class Stage {
                 try $0.reload(0)
             }
         case .certificate: Story(begin: { try $0.useCertificate(days: 13) }, end: { try $0.useCertificate(days: 15) })
+        case .sharedTopic:
+            Story { stage in
+                try stage.register("a")
+                try stage.register("x") { $0.cluster = "Staging" }
+                let client = try stage.nodes[0].connect()
+                try #require(try poll { try client.route("A").code == 0 && stage.shows(.sharedTopic) })
+                #expect(try stage.run("status", "--strict").output.contains("C and Staging"))
+            } end: {
+                $0.crash("x:0")
+            }
         case .unreadQueues:
             Story { stage in
                 try stage.register("a") { $0.topics = [RegisteredTopic("A", read: 4), .b] }

@@ -80,6 +80,7 @@ import Testing
             "probes.drainAfter": "8s", "tls.mode": "disabled", "tls.clientCertificates": "optional",
             "tls.protocols": "[TLSv1.3]", "tls.ciphers": "[TLS_AES_256_GCM_SHA384]",
             "access.accountsFile": "accounts.file", "access.auditLog": "audit.file",
+            "access.register.clusters": "[Shop]",
         ]
         for key in certificates + ["tls.certificate", "tls.privateKey", "tls.passwordFile", "tls.authority"] {
             values[key] = "secret.file"

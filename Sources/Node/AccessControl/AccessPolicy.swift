@@ -19,6 +19,8 @@ package struct AccessPolicy: Sendable {
     package var ownAddresses: [AddressBlock] = []
     /// How a refusal writes the setting of each class. Default: as in cluster.yaml.
     package var syntax: [RequestClass: AllowingLine.Syntax] = [:]
+    /// The same for `AccessRules.clusters`.
+    package var clusterSyntax = AllowingLine.Syntax.yaml
 
     /// What RocketMQ's producers, consumers and proxy send to a NameServer.
     private static let clientCodes = [RequestCode.getRouteInfoByTopic, RequestCode.getBrokerClusterInfo]
@@ -29,7 +31,7 @@ package struct AccessPolicy: Sendable {
     }
 
     /// The classes that need no look at single requests from there: never administration, each request of which is written
-    /// down.
+    /// down. The caller must still check the cluster of a registration, if `AccessRules.clusters` is set.
     package func unconditional(for origin: RequestOrigin) -> RequestClasses {
         var classes: RequestClasses = []
         for requestClass in [RequestClass.lookup, .register] where !rules[requestClass].needsAccount {
@@ -56,7 +58,21 @@ package struct AccessPolicy: Sendable {
     /// Whether a request is served.
     ///
     /// Costs a signature only where an account is needed, or to tell who administers.
+    ///
+    /// - Parameter clusters: the RocketMQ clusters that a request of the class `register` speaks for.
     package func judge(
+        _ header: borrowing CommandHeader, body: UnsafeRawBufferPointer, from origin: RequestOrigin,
+        clusters: [String] = []
+    ) -> AccessVerdict {
+        // The cluster comes last, so that a host which may not register does not learn the listed names.
+        let verdict = judgeSender(header, body: body, from: origin)
+        guard case .allowed = verdict, let cluster = clusters.first(where: { !rules.admits(cluster: $0) }) else {
+            return verdict
+        }
+        return refused(.register, .cluster, remark(cluster: cluster))
+    }
+
+    private func judgeSender(
         _ header: borrowing CommandHeader, body: UnsafeRawBufferPointer, from origin: RequestOrigin
     ) -> AccessVerdict {
         let requestClass = RequestClass(of: header.code)

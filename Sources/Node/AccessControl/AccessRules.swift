@@ -25,6 +25,8 @@ package struct AccessRules: Hashable, Sendable {
     package var lookup = Rule(networks: .everywhere)
     /// Default: private addresses and the nodes' hosts.
     package var register = Rule(byDefault: .private)
+    /// The RocketMQ clusters whose brokers may register, sorted. Default nil: all.
+    package var clusters: [String]?
     /// Default: this machine only; and, until somebody sets this, `sharesAdministration`.
     package var administer = Rule(byDefault: .loopback) { didSet { sharesAdministration = false } }
     /// Whether topics, key-values and write permissions may also be administered from wherever registrations are taken: who can

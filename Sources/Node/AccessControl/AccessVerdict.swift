@@ -20,6 +20,8 @@ package struct AccessRefusal: Hashable, Sendable {
         case account
         /// The account may not be used from there.
         case accountNetwork = "account-network"
+        /// From a broker of a RocketMQ cluster that may not register.
+        case cluster
     }
 
     /// What was asked for.

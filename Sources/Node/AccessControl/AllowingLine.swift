@@ -1,6 +1,6 @@
 import Basics
 
-/// A line of configuration that sets the networks of a request class. Operators paste it.
+/// A line of configuration that sets a list of the section `access`. Operators paste it.
 package struct AllowingLine: Hashable, Sendable {
     /// Where the setting must be written to take effect.
     package enum Syntax: Sendable {
@@ -10,19 +10,18 @@ package struct AllowingLine: Hashable, Sendable {
     /// The most networks that one setting may list. They are searched for each new connection.
     package static let networkLimit = 64
 
-    let requestClass: RequestClass
-    let blocks: [AddressBlock]
+    let key: String
+    let list: [String]
     let syntax: Syntax
 
     /// The line itself.
     package var text: String {
-        let key = "access.\(requestClass).networks"
-        let list = blocks.map(\.description)
-        return switch syntax {
+        switch syntax {
         // In a YAML list, a word with a colon needs quotes.
         case .yaml: "\(key): [\(list.map { $0.contains(":") ? "\"\($0)\"" : $0 }.joined(separator: ", "))]"
         case .properties: "hearsay.\(key)=\(list.joined(separator: ","))"
-        case .variable: "HEARSAY_ACCESS_\(requestClass.rawValue.uppercased())_NETWORKS=\(list.joined(separator: ","))"
+        case .variable:
+            "HEARSAY_\(String(key.uppercased().map { $0 == "." ? "_" : $0 }))=\(list.joined(separator: ","))"
         case .flag: "--set \(key)=\(list.joined(separator: ","))"
         }
     }

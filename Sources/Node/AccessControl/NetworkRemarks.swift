@@ -58,7 +58,9 @@ extension AccessPolicy {
         for block in allowed { add(block) }
         for host in origins.flatMap(\.hosts) { AddressBlock(host: host).map(add) }
         guard origins.contains(where: Networks(blocks).contain) else { return nil }
-        return AllowingLine(requestClass: requestClass, blocks: blocks, syntax: syntax[requestClass] ?? .yaml)
+        return AllowingLine(
+            key: "access.\(requestClass).networks", list: blocks.map(\.description),
+            syntax: syntax[requestClass] ?? .yaml)
     }
 }
 

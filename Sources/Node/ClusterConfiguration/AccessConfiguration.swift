@@ -22,6 +22,11 @@ package struct AccessConfiguration: Hashable, Sendable {
         case networks, accounts
         static let section = "access.administer"
     }
+
+    enum RegisterKey: String, SectionKey {
+        case networks, accounts, clusters
+        static let section = "access.register"
+    }
 }
 
 extension AccessConfiguration {
@@ -30,26 +35,44 @@ extension AccessConfiguration {
         self.init()
         accountsFile = reader.optionalPath(.accountsFile).map(files.resolved)
         auditLog = reader.optionalPath(.auditLog).map(files.resolved)
-        for (key, requestClass) in [
-            (Key.lookup, RequestClass.lookup), (.register, .register), (.administer, .administer),
-        ] {
-            let section = reader.mapping(key, of: RuleKey.self, section: "access.\(key.rawValue)")
-            // Who wrote something about administration means just that.
-            if requestClass == .administer, section.keys.isEmpty { continue }
-            rules[requestClass] = Self.rule(section, default: rules[requestClass])
-            if rules[requestClass].needsAccount, !reader.isGiven(.accountsFile) {
-                section.report(.accounts, "true needs access.accountsFile, which lists the accounts")
+        func read<Inner>(
+            _ requestClass: RequestClass, _ section: MappingReader<Inner>, _ networks: Inner, _ accounts: Inner
+        ) {
+            var rule = rules[requestClass]
+            rule.needsAccount = section.boolean(accounts, default: rule.needsAccount)
+            if let blocks = section.allowedBlocks(networks, limit: AllowingLine.networkLimit) {
+                rule.networks = Networks(blocks)
             }
+            if rule.needsAccount, !reader.isGiven(.accountsFile) {
+                section.report(accounts, "true needs access.accountsFile, which lists the accounts")
+            }
+            rules[requestClass] = rule
         }
+        read(.lookup, reader.mapping(.lookup, of: RuleKey.self, section: "access.lookup"), .networks, .accounts)
+        let register = reader.mapping(.register, of: RegisterKey.self)
+        read(.register, register, .networks, .accounts)
+        rules.clusters = Self.clusters(register)
+        // Who wrote something about administration means just that.
+        let administer = reader.mapping(.administer, of: RuleKey.self)
+        if !administer.keys.isEmpty { read(.administer, administer, .networks, .accounts) }
     }
 
-    private static func rule(_ reader: MappingReader<RuleKey>, default fallback: AccessRules.Rule) -> AccessRules.Rule {
-        var rule = fallback
-        rule.needsAccount = reader.boolean(.accounts, default: rule.needsAccount)
-        if let blocks = reader.allowedBlocks(.networks, limit: AllowingLine.networkLimit) {
-            rule.networks = Networks(blocks)
+    /// A key without entries allows no cluster, as one for networks allows no host.
+    private static func clusters(_ reader: MappingReader<RegisterKey>) -> [String]? {
+        guard reader.keys.contains(.clusters) else { return nil }
+        if !reader.isGiven(.clusters) {
+            reader.remark(
+                .clusters, "has no entries, so no broker may register; list RocketMQ clusters, or remove the key")
         }
-        return rule
+        return reader.values(.clusters, limit: AccessRules.clusterLimit) { (text) throws(ValueFault) in
+            if text.contains("*") {
+                throw ValueFault("is a pattern; list each name, or remove the key to allow all clusters")
+            }
+            guard !text.isEmpty, !text.contains(where: { $0.isWhitespace || $0 == "," || $0 == ";" }) else {
+                throw ValueFault("is not one name; list each brokerClusterName by itself, as in [Shop, Payments]")
+            }
+            return text
+        }.sorted()
     }
 }
 

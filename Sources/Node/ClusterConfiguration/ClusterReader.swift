@@ -31,6 +31,7 @@ extension ClusterConfiguration {
     private static var accessRuleKeys: [String] {
         keys(AccessConfiguration.Key.self).filter { !$0.hasSuffix(".accountsFile") && !$0.hasSuffix(".auditLog") }
             .flatMap { rule in AccessConfiguration.RuleKey.allCases.map { "\(rule).\($0.rawValue)" } }
+            + ["access.register.clusters"]
     }
 
     private static func keys<Key: SectionKey>(_ type: Key.Type) -> [String] {

@@ -30,6 +30,12 @@ extension NodeSettings {
                 "access.register.accounts rejects brokers of RocketMQ 4.9 and older, which never sign "
                     + "registrations: allow them by network instead (access.register.networks)")
         }
+        for name in Set(cluster.brokers.map(\.cluster)).sorted() where !cluster.access.rules.admits(cluster: name) {
+            add(
+                AccessRules.clustersKey,
+                "\(AccessRules.clustersKey) does not list \(name), so this file's brokers of that cluster cannot register"
+            )
+        }
         return found
     }
 

@@ -142,6 +142,10 @@ package struct Setting: Sendable {
         Setting("tls.ciphers", .atOnce, .list) { cluster, _ in text(cluster.tls.ciphers.map { list($0) { $0 } }) },
     ]
 
+    private static let registerClusters = Setting(AccessRules.clustersKey, .atOnce, .list) { cluster, _ in
+        text(cluster.access.rules.clusters.map { list($0) { $0 } })
+    }
+
     private static let accessRows: [Setting] =
         RequestClass.allCases.flatMap { requestClass in
             [
@@ -154,7 +158,7 @@ package struct Setting: Sendable {
                 Setting("access.\(requestClass).accounts", .atOnce) { cluster, _ in
                     "\(cluster.access.rules[requestClass].needsAccount)"
                 },
-            ]
+            ] + (requestClass == .register ? [registerClusters] : [])
         } + [
             Setting("access.accountsFile", .atOnce, .path) { cluster, _ in text(cluster.access.accountsFile) },
             Setting("access.auditLog", .atOnce, .path) { cluster, _ in text(cluster.access.auditLog) },

@@ -41,6 +41,10 @@ final class ClientConnection: StreamHandler {
     private(set) var isClosed = false
     /// Requests of these classes are served without a look at who sends them.
     private var unconditional: RequestClasses
+    /// Whether the requests of brokers need only a look at their cluster.
+    private var needsOnlyCluster = false
+    /// The RocketMQ cluster that the last request of a broker has named, if it may not register.
+    private var refusedCluster: RefusedCluster?
     /// Whether its view has `clientsOnly`. Then only route lookups are served without that look.
     private var isClientsOnly = false
     /// Whether its first lookup will make it a caller. Hearsay's own tools, which ask for every topic, are none.
@@ -63,7 +67,7 @@ final class ClientConnection: StreamHandler {
         id = stream.id
         unconditional = node.access.policy.unconditional(for: RequestOrigin(peer: stream.remoteAddress))
         self.viewPort = viewPort
-        if viewPort != 0 { policyChanged() }
+        if viewPort != 0 || node.access.policy.rules.clusters != nil { policyChanged() }
     }
 
     func streamOpened(_ stream: any ByteStream) {}
@@ -146,9 +150,10 @@ final class ClientConnection: StreamHandler {
     }
 
     /// Reports the refused request in the node's `header`, if it is a registration or a client's lookup.
-    private func reportRefusal(_ reason: String) {
+    private func reportRefusal(_ reason: String, isForCluster: Bool = false) {
         if node.header.code == RequestCode.registerBroker {
             node.core.registrationRefused(on: id)
+            if isForCluster { return node.refusedBrokers.note(from: clientHost, .cluster) }
             let isOutside = !node.access.policy.admits(.register, from: origin)
             node.refusedBrokers.note(from: clientHost, isOutside ? .address(origin) : .other(reason))
         } else if node.header.code == RequestCode.getRouteInfoByTopic, node.header.field("hearsayInspects") == nil {
@@ -210,16 +215,24 @@ final class ClientConnection: StreamHandler {
     /// Serves a request whose sender must be looked at, and writes down what was administered.
     @inline(never)
     private func serveIfAllowed(_ frame: Frame, _ turn: inout Turn, _ output: inout ByteWriter) -> Bool {
+        if needsOnlyCluster, node.classes[node.header.code] == RequestClasses(.register),
+            node.header.code != RequestCode.registerTopicInNameServer,
+            node.access.policy.rules.admitsCluster(of: node.header)
+        {
+            refusedCluster = nil
+            return serve(frame, at: node, &turn, &output)
+        }
         let (access, origin) = (node.access, origin)
         if node.header.isResponse { return true }
         if !turn.isCurrent { readClocks(&turn) }
         // Looking at signatures takes time.
         turn.isCurrent = false
         var accessKey: String?
-        if let refusal = access.refusal(
-            of: node.header, body: frame.body, from: origin, accessKey: &accessKey, output: &output)
-        {
-            reportRefusal(refusal.remark)
+        let refusal = access.refusal(
+            of: node.header, body: frame.body, from: origin, clusters: clusters(of: frame), accessKey: &accessKey,
+            output: &output)
+        if let refusal {
+            reportRefusal(refusal.remark, isForCluster: refusal.reason == .cluster)
             return hasTime(&turn)
         }
         guard RequestClass(of: node.header.code) == .administer else { return serve(frame, at: node, &turn, &output) }
@@ -233,6 +246,22 @@ final class ClientConnection: StreamHandler {
         }
         access.audit.write(record)
         return mayGoOn
+    }
+
+    /// The RocketMQ clusters that a broker's request speaks for; none for other requests, and if all clusters may register.
+    private func clusters(of frame: Frame) -> [String] {
+        let rules = node.access.policy.rules
+        guard rules.clusters != nil, RequestClass(of: node.header.code) == .register else { return [] }
+        guard node.header.code == RequestCode.registerTopicInNameServer else {
+            guard let name = node.header.string("clusterName") else { return [] }
+            refusedCluster = rules.admits(cluster: name) ? nil : RefusedCluster(name)
+            return [name]
+        }
+        // 217 names only broker groups, and a stray broker may have the name of one that is allowed.
+        if let name = refusedCluster?.name, !rules.admits(cluster: name), !node.core.hasBroker(on: id) { return [name] }
+        guard needsOnlyCluster || node.access.policy.admits(.register, from: origin) else { return [] }
+        let queues = (try? TopicRouteData.decode(frame.body))?.queueDatas ?? []
+        return Set(queues.map(\.brokerName)).compactMap { node.core.cluster(ofGroup: $0) }.sorted()
     }
 
     /// Where requests come from.
@@ -252,6 +281,9 @@ final class ClientConnection: StreamHandler {
         caller.view = view.map { ViewIndex($0) } ?? .mainPort
         isClientsOnly = view.map { node.core.views[$0].clientsOnly } ?? false
         unconditional = node.access.policy.unconditional(for: origin)
+        needsOnlyCluster =
+            node.access.policy.rules.clusters != nil && unconditional.remove(RequestClasses(.register)) != nil
+            && !isClientsOnly
         if view == nil, viewPort != 0 { abandon() }
     }
 
@@ -438,6 +470,16 @@ final class ClientConnection: StreamHandler {
         }
         node.connectionClosed(self)
     }
+}
+
+/// A name on the heap, because few connections have one.
+private final class RefusedCluster {
+    /// The longest name that is kept, in bytes.
+    private static let nameBytes = 1_024
+
+    let name: String
+
+    init(_ name: String) { self.name = String(decoding: name.utf8.prefix(Self.nameBytes), as: UTF8.self) }
 }
 
 /// What a PROXY header says; on the heap, for few connections have one.

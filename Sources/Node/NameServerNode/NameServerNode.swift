@@ -121,6 +121,7 @@ package final class NameServerNode {
         underWay = .allocate(capacity: 1)
         underWay.initialize(to: RequestUnderWay())
         core.commit = options.commit
+        core.change(clusters: options.access.rules.clusters)
         if let gossip = options.gossip { prepare(gossip, &files) }
         if let history = options.history { self.history = HistoryKeeper(node: self, history) }
         let stamps = gossip?.core.keyValueStamps ?? files?.unsavedStamps(on: platform, log)

@@ -33,6 +33,7 @@ extension NameServerNode {
         }
         log.logger.logLevel = level
         access.use(newAccess)
+        core.change(clusters: new.access.rules.clusters)
         core.change(new.limits)
         core.change(new.properties)
         useIdleTimeout(new.stream.idleTimeout)
@@ -50,6 +51,7 @@ extension NameServerNode {
         if hasNewTLS || old.policy.rules.lookup != access.policy.rules.lookup { http?.closeStreams() }
         if hasNewTLS || old.policy.rules != access.policy.rules || old.policy.accounts != access.policy.accounts {
             refusedBrokers.rulesChanged()
+            serving.dismissUnlistedClusters()
         }
     }
 

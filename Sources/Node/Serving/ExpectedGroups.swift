@@ -6,6 +6,8 @@ package struct KnownGroups: Hashable, Sendable {
     package var withoutMaster: Set<String> = []
     /// How long earlier runs have waited for each group since it was last served.
     package var waited: [String: Duration] = [:]
+    /// The RocketMQ cluster of each group. It is empty if all have the same one.
+    package var clusters: [String: String] = [:]
 
     package init(names: Set<String> = []) { self.names = names }
 }

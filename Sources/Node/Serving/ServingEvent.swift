@@ -16,6 +16,8 @@ package enum ServingEvent: Sendable {
     case master(String, isFirstHand: Bool)
     /// The group's master has unregistered, whether it was in the tables or not.
     case masterUnregistered(String)
+    /// The RocketMQ cluster of these groups may not register, so the node must not wait for them.
+    case unlisted(Set<String>)
     /// The tables have other kinds of brokers than before.
     case tables(TableContent)
     /// A broker has left, and the tables are empty now. It has timed out, or else it has unregistered or died.

@@ -12,7 +12,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case unansweringMaster, isolated, partition, brokerOutOfSight, droppedTopics
     case masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
     case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster
-    case refusesBrokers, refusedBroker, noBrokers, allBrokersCut, noHeartbeats
+    case sharedTopic
+    case refusesBrokers, refusedBroker, refusedCluster, noBrokers, allBrokersCut, noHeartbeats
     case refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave
     // Warnings: clients must use another node.
     case nodeHung, nodeDown, nodeUnseen, nodeCloses, nodeUnverified, nodeDenies, connectionLimit
@@ -25,7 +26,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case otherTimings, certificate, storage, forbiddenStore, unsavedKeyValues, unsavedHistory, oldNodeList, clock
     case noPeers, reloadFailed, settingDiffers, versionOnly
     // Notices.
-    case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, drained, wiped, unreadQueues,
+    case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, drained, wiped, sharedListedTopic,
+        unreadQueues,
         missingTopic
 
     var entry: Entry {
@@ -274,6 +276,42 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 adviceForSeveral: Text(
                     "if they belong to this cluster, give them the TLS or the account that they lack, or change the nodes' rule or limit and reload or restart the nodes; otherwise stop them[. This setting allows them: {setting}]",
                     "如果它们属于本集群，请为其配置所缺的 TLS 或账号，或修改各节点的规则或限制，然后重新加载或重启；否则请将其停止。[以下设置可允许其注册：{setting}]"))
+        case .refusedCluster:
+            Entry(
+                kind: .refusedBroker, alert: "HearsayRegistrationsRefused",
+                sentence: Text(
+                    "the registrations of {subject}[ from {host}] are refused[ by {nodes*}][: {detail}]",
+                    "[来自 {host} 的 ]{subject} 的注册被[ {nodes*} ]拒绝[：{detail}]"),
+                advice: Text(
+                    "if it is a stray broker, correct its namesrvAddr or stop it; otherwise correct its brokerClusterName, or add its cluster to access.register.clusters at every node[. This setting allows it: {setting}]",
+                    "如果它是误接入的 Broker，请更正其 namesrvAddr 或将其停止；否则请更正其 brokerClusterName，或在每个节点的 access.register.clusters 中加入其集群。[以下设置可允许其注册：{setting}]"
+                ),
+                several: Text(
+                    "the registrations of {count} brokers are refused[, the first because {detail}]",
+                    "{count} 个 Broker 的注册被拒绝[，第一个的原因：{detail}]"),
+                adviceForSeveral: Text(
+                    "if they are stray brokers, correct their namesrvAddr or stop them; otherwise correct their brokerClusterName, or add their clusters to access.register.clusters at every node[. This setting allows the first: {setting}]",
+                    "如果它们是误接入的 Broker，请更正其 namesrvAddr 或将其停止；否则请更正其 brokerClusterName，或在每个节点的 access.register.clusters 中加入其集群。[以下设置可允许第一个注册：{setting}]"
+                ))
+        case .sharedTopic:
+            Entry(
+                sentence: Text(
+                    "{number} {number|topic|topics} in use ({topics*}) {number|has|have} queues in the RocketMQ clusters {subject*}[ ({detail})]",
+                    "{number} 个使用中的 Topic（{topics*}）在 RocketMQ 集群 {subject*} 中都有队列[（{detail}）]"),
+                advice: Text(
+                    "producers send to each of these clusters. If one is here by mistake, correct the namesrvAddr of its brokers; first consume the messages that they have taken, because consumers then lose the route to them. List the right clusters in access.register.clusters: that keeps others out, and makes this a notice",
+                    "生产者会向其中每个集群发送消息。如果某个集群是误接入的，请更正其 Broker 的 namesrvAddr；此前请先消费完这些 Broker 已接收的消息，因为之后消费者将失去到它们的路由。请在 access.register.clusters 中列出正确的集群：其他集群将无法注册，本问题也会降为提示。"
+                ))
+        case .sharedListedTopic:
+            Entry(
+                kind: .sharedTopic, level: .notice,
+                sentence: Text(
+                    "{number} {number|topic|topics} in use ({topics*}) {number|has|have} queues in the listed RocketMQ clusters {subject*}[ ({detail})]",
+                    "{number} 个使用中的 Topic（{topics*}）在允许注册的 RocketMQ 集群 {subject*} 中都有队列[（{detail}）]"),
+                advice: Text(
+                    "nothing, if that is intended. Otherwise consume the topic's messages in the wrong cluster, and then delete it from that cluster's brokers and routes",
+                    "如果是有意为之，则无需处理。否则请先消费完该 Topic 在错误集群中的消息，再将其从该集群的 Broker 和路由中删除。"
+                ))
         case .refusedClient:
             Entry(
                 sentence: Text(

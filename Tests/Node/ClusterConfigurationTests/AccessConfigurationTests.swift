@@ -48,7 +48,29 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
         #expect(rules.administer.networks == (text.contains("networks: []") ? Networks([]) : .loopback))
     }
 
+    @Test(
+        arguments: [
+            ("{}", nil), ("{clusters: [Shop, '1', 支付]}", ["1", "Shop", "支付"]), ("{clusters: []}", []),
+            ("{clusters: }", []),
+        ] as [(String, [String]?)])
+    func clusters(text: String, names: [String]?) throws {
+        let rules = try parse(node + "access: {register: \(text)}\n").access.rules
+        #expect(rules.clusters == names && rules.register == AccessRules().register)
+    }
+
     @Test(arguments: [
+        WrongFile(
+            "one cluster", node + "access: {register: {clusters: Shop}}\n",
+            "c.yaml:2: access.register.clusters: must be a list (- …), not 'Shop'"),
+        WrongFile(
+            "no names", node + "access: {register: {clusters: ['Shop, Pay', '*']}}\n",
+            "c.yaml:2: access.register.clusters: '*' is a pattern; list each name, or remove the key to allow all clusters",
+            "c.yaml:2: access.register.clusters: 'Shop, Pay' is not one name; list each brokerClusterName by itself, as in [Shop, Payments]"
+        ),
+        WrongFile(
+            "clusters elsewhere", node + "access: {lookup: {clusters: [a]}, register: {cluster: [a]}}\n",
+            "c.yaml:2: unknown key 'cluster' in access.register; did you mean 'clusters'?",
+            "c.yaml:2: unknown key 'clusters' in access.lookup; known: networks, accounts"),
         WrongFile(
             "accounts without a file", node + "access:\n  lookup: {accounts: true}\n",
             "c.yaml:3: access.lookup.accounts: true needs access.accountsFile, which lists the accounts"),
@@ -68,6 +90,12 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
         arguments: [
             ("access: {register: {networks: [10.0.0.0/8]}}\n", []),
             ("\n", []),
+            (
+                "access: {register: {clusters: [shop]}}\nbrokers: [{group: g, cluster: Shop, replicas: [{id: 0, listen: '10.0.0.2:1'}]}]\n",
+                [
+                    "etc/c.yaml:2: access.register.clusters does not list Shop, so this file's brokers of that cluster cannot register"
+                ]
+            ),
             (
                 "access: {register: {networks: [0.0.0.0/0, '::/0']}}\n",
                 [

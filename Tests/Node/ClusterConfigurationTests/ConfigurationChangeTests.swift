@@ -69,6 +69,7 @@ import Testing
         "tls.clientCertificates": ("clientCertificates: optional", "clientCertificates: none"),
         "tls.authority": ("clientCertificates: optional", "clientCertificates: optional, authority: ca"),
         "access.lookup.networks": ("[10.0.0.0/8]", "[]"), "access.register.networks": ("[11.0.0.0/8]", "[]"),
+        "access.register.clusters": ("[11.0.0.0/8]", "[11.0.0.0/8], clusters: [k]"),
         "access.administer.networks": ("[12.0.0.0/8]", "[]"),
         "access.lookup.accounts": ("[10.0.0.0/8], accounts: false", "[10.0.0.0/8], accounts: true"),
         "access.register.accounts": ("[11.0.0.0/8], accounts: false", "[11.0.0.0/8], accounts: true"),

@@ -112,6 +112,7 @@ import Testing
         compare("outages without a record", scan.outages.keys.filter { scan.memory.topics[$0] == nil }, [])
         compare("the counts", scan.ordinaryTopics, full.ordinaryTopics)
         compare("the unread queues", scan.unreadQueues, full.unreadQueues)
+        compare("the shared topics", scan.shared.clusters, full.shared.clusters)
         // The tables keep their sums by differences. These are computed from all queues.
         let sums = node.core.registry.sortedShownGroups().map { group in
             var sum = QueueSum()

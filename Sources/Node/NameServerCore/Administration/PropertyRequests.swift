@@ -111,6 +111,9 @@ extension NameServer {
         (registry.limits.clientLookups, callers.limits) = (new.clientLookups, .init(new))
     }
 
+    /// Sets the RocketMQ clusters that may register; nil for all. Brokers of other clusters stay until their timeout.
+    package mutating func change(clusters: [String]?) { registry.list(clusters: clusters.map(Set.init)) }
+
     /// Replaces the views. A `ViewIndex` then refers to the new list.
     package mutating func change(views new: [AddressView]) { responder.change(views: new) }
 

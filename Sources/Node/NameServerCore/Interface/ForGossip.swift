@@ -96,8 +96,19 @@ extension NameServer {
         registry.encodeServedImages(of: numbers, withMarks: withMarks, into: &output)
     }
 
-    /// Whether the entries that have the candidate's broker id or address would yield to it (SlotHolders.swift).
-    package func hasPlace(for candidate: LearnedReplica) -> Bool { registry.obstacle(inPlaceOf: candidate) == nil }
+    /// Whether the candidate's cluster may register, and the entries that have its broker id or address would yield to it
+    /// (SlotHolders.swift).
+    package func hasPlace(for candidate: LearnedReplica) -> Bool {
+        registry.admits(cluster: candidate.summary.identity.cluster) && registry.obstacle(inPlaceOf: candidate) == nil
+    }
+
+    /// The evidence that counts for a first-hand replica. A peer's heartbeats do not keep one whose cluster may no longer register.
+    package func usable(_ evidence: PeerEvidence, for replica: ReplicaToken) -> PeerEvidence {
+        guard registry.listedClusters != nil, case .heartbeat = evidence, hearing(of: replica) != nil else {
+            return evidence
+        }
+        return registry.admits(cluster: identity(of: .firstHand(replica)).cluster) ? evidence : .heartbeat(nil)
+    }
 
     /// Admits or refuses the replicas that gossip offers (gossip.md 2.8). Call `trackFirstHand` first: it sets the key of the
     /// images' hashes.

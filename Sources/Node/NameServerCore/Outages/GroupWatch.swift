@@ -53,6 +53,14 @@ struct GroupWatch {
     private var marks: [String: DrainMark] = [:]
     private var areDigestsCurrent = true
 
+    /// Whether the last update has found more than one RocketMQ cluster.
+    var hasSeveralClusters: Bool { clusters.count > 1 }
+
+    /// The group's RocketMQ cluster at the last update.
+    func cluster(of group: ShownGroup) -> String? {
+        group.index < watched.count ? watched[group.index]?.facts.cluster : nil
+    }
+
     /// What the updates since the last call have found.
     mutating func takeChanges() -> Changes { exchange(&untaken, with: Changes()) }
 

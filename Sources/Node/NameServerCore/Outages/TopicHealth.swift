@@ -10,6 +10,8 @@ import Serving
 extension NameServer {
     /// The names that one outage lists, and those that `idleOutages` lists.
     private static let nameLimit = 200
+    /// The clusters whose groups one sentence names.
+    private static let clusterLimit = 10
     /// A registration in pieces lacks topics for a moment, so a topic with a route must stay unregistered for so many milliseconds.
     private static let registrationMillis: Int64 = 3_000
 
@@ -139,6 +141,22 @@ extension NameServer {
 
     /// The topics with more write queues than read queues.
     package var unreadQueues: [Statement] { topicScan.unreadQueues }
+
+    /// The topics in use that have queues in several RocketMQ clusters, by those clusters. If all of them are listed as allowed,
+    /// the operator knows them, and the problem is a notice.
+    package var sharedTopics: [NodeFinding] {
+        topicScan.shared.reports.map { report in
+            let isListed = registry.listedClusters?.isSuperset(of: report.clusters) == true
+            let groups = report.groups.sorted { $0.key < $1.key }.prefix(Self.clusterLimit).map {
+                "\($0): \($1.listed(of: $1.count))"
+            }
+            let problem: Problem = isListed ? .sharedListedTopic : .sharedTopic
+            var finding = NodeFinding(
+                Statement(problem, report.clusters.listed, [.detail: groups.joined(separator: "; ")]))
+            (finding.topics, finding.topicCount) = (report.topics, report.count)
+            return finding
+        }
+    }
 
     /// Adds the member `topics` (`TopicReport`), with the queues of the named groups.
     mutating func encodeTopicReport(groups names: [String], _ arrival: Arrival, to json: inout JSONWriter) {

@@ -4,7 +4,7 @@ import ProblemCatalogue
 import Remoting
 
 /// Applies the `OutageRule` to the topics whose inputs have changed, in steps that are short enough for the event loop. It also
-/// finds the topics with unread queues. If nothing has changed during a pass, its results are those of reading all topics.
+/// finds the topics with unread queues, and the `SharedTopics`. If nothing has changed during a pass, its results are those of reading all topics.
 ///
 /// A pass judges what had changed when it began. Later changes wait for the next pass, so each pass ends although brokers go on
 /// changing.
@@ -47,6 +47,7 @@ struct TopicScan {
     private(set) var ordinaryTopics = 0
     /// The topics with more write queues than read queues, sorted.
     private(set) var unreadQueues: [Statement] = []
+    private(set) var shared = SharedTopics()
     /// How many topics it has read so far.
     private(set) var readCount = 0
 
@@ -87,7 +88,10 @@ struct TopicScan {
     mutating func advance(_ node: inout NameServer, _ time: Arrival) -> Bool {
         if !isInPass { takeChangedTopics(from: &node.registry) }
         let used = node.callers.takeNewlyUsed(atMost: Self.admissionStep)
-        for name in used where memory.topics[name] == nil { queue.add(name) }
+        for name in used {
+            shared.noteUse(of: name)
+            if memory.topics[name] == nil { queue.add(name) }
+        }
         return step(&node, time) || used.count == Self.admissionStep
     }
 
@@ -114,6 +118,7 @@ struct TopicScan {
             } else if !givingWay.isEmpty {
                 for name in exchange(&givingWay, with: []).sorted() { queue.add(name) }
             } else if !admitWaiting() {
+                shared.renew(node, groups, now: time.now)
                 finish(node)
                 return false
             }
@@ -135,7 +140,7 @@ struct TopicScan {
             queue.addAll(below: node.registry.topicPositions)
             let names = [
                 Array(memory.topics.keys), Array(outages.keys), Array(partialOutages.keys), Array(unread),
-                Array(orderedTopics),
+                Array(orderedTopics), Array(shared.clusters.keys),
             ].joined()
             for name in names.filter({ !node.hasRoute($0) }).sorted() { queue.add(name) }
         }
@@ -189,15 +194,21 @@ struct TopicScan {
         if !orderedTopics.isEmpty { orderedTopics.remove(text) }
         if !unread.isEmpty, unread.remove(text) != nil { isUnreadCurrent = false }
         var (count, wait): (Int, ScanQueue.Wait?) = (0, nil)
+        var clusters: [String] = []
         if let topic, !isSystem, !isNamedAfterBrokers(name, node) {
             node.registry.forEachQueue(of: topic) { queue in
                 count += 1
                 if queue.settings.hasUnreadQueues, unread.insert(text).inserted { isUnreadCurrent = false }
+                if groups.hasSeveralClusters, let cluster = groups.cluster(of: queue.group), !clusters.contains(cluster)
+                {
+                    clusters.append(cluster)
+                }
             }
             wait = judge(text, topic, at: position, &rule, node, time)
         } else if topic == nil, memory.topics[text] != nil {
             _ = judge(text, nil, at: nil, &rule, node, time)
         }
+        shared.note(text, in: clusters)
         if let partial, partialOutages[text]?.cause == partial.cause {
             partialOutages[text]?.stoppedAt = partial.stoppedAt
         }

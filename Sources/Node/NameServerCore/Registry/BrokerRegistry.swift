@@ -8,6 +8,9 @@ import FailureDetector
 struct BrokerRegistry: ~Copyable {
     var properties: NamesrvProperties
     var limits: NameServerLimits
+    /// The RocketMQ clusters that may register; nil for all. The shell refuses the requests of others, and the registry takes
+    /// neither their registrations nor their leases from peers.
+    private(set) var listedClusters: Set<String>?
     /// What brokers have registered at this node.
     var tables = RouteTables()
     /// What is known only from peers. It is usually empty.
@@ -34,6 +37,10 @@ struct BrokerRegistry: ~Copyable {
     private(set) var hasMajority = true
     /// See `NameServer.hearsMajority`.
     var hearsMajority = false
+
+    func admits(cluster: String) -> Bool { listedClusters?.contains(cluster) ?? true }
+
+    mutating func list(clusters: Set<String>?) { (listedClusters, events.lost.clusters) = (clusters, clusters) }
 
     mutating func setMajority(_ new: Bool) {
         guard new != hasMajority else { return }

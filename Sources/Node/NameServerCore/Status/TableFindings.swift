@@ -15,7 +15,7 @@ extension NameServer {
         masterlessFindings(at: wallTime) + outageFindings(now: now, wallTime: wallTime)
             + brokerFindings(now: now, wallTime: wallTime) + drains(at: wallTime).map(\.finding)
             + (detector.drainedCount == 0 ? [] : obstacles(wiped: wipedBrokers).compactMap(\.finding))
-            + missingTopicFindings(now: now)
+            + sharedTopics + missingTopicFindings(now: now)
     }
 
     /// The findings about routes. They are expensive to find, and change only with the tables or the views.

@@ -14,6 +14,9 @@ struct LostReplicas {
     /// How long a replica is reported as lost.
     static let lifetime = Duration.seconds(3_600)
 
+    /// The RocketMQ clusters whose replicas are missed; nil for all. The others are kept out on purpose.
+    var clusters: Set<String>?
+
     private var entries: [Entry] = []
 
     /// Brokers whose id another one has taken while their entries remain, and whether that was by an election.
@@ -76,6 +79,9 @@ struct LostReplicas {
 
     /// The replicas that were lost within `lifetime`, oldest first.
     func missed(at now: WallTime) -> [Entry] {
-        entries.filter { now.milliseconds - $0.at.milliseconds < Self.lifetime.wholeMilliseconds }
+        entries.filter {
+            now.milliseconds - $0.at.milliseconds < Self.lifetime.wholeMilliseconds
+                && clusters?.contains($0.replica.cluster) != false
+        }
     }
 }

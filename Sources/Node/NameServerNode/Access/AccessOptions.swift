@@ -11,6 +11,8 @@ package struct AccessOptions: Sendable {
     package var audit: AuditOptions?
     /// How a refusal writes the setting of each class.
     package var syntax: [RequestClass: AllowingLine.Syntax] = [:]
+    /// The same for `AccessRules.clusters`.
+    package var clusterSyntax = AllowingLine.Syntax.yaml
 
     /// The defaults above.
     package init() {}

@@ -58,6 +58,7 @@ final class NodeAccess {
         let watch = options.accounts.map { AccountsWatch($0, platform: platform, log: log) }
         var new = policy
         (new.rules, new.accounts, new.syntax) = (options.rules, try watch?.load(), options.syntax)
+        new.clusterSyntax = options.clusterSyntax
         return Prepared(policy: new, accounts: watch, audit: options.audit)
     }
 
@@ -101,9 +102,9 @@ final class NodeAccess {
     /// Judges a request. One that is refused is counted, logged and answered, and the refusal is returned.
     func refusal(
         of header: borrowing CommandHeader, body: UnsafeRawBufferPointer, from origin: RequestOrigin,
-        accessKey: inout String?, output: inout ByteWriter
+        clusters: [String], accessKey: inout String?, output: inout ByteWriter
     ) -> AccessRefusal? {
-        switch policy.judge(header, body: body, from: origin) {
+        switch policy.judge(header, body: body, from: origin, clusters: clusters) {
         case .allowed(let key):
             accessKey = key
             return nil

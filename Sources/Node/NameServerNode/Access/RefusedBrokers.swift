@@ -10,11 +10,14 @@ import Serving
 /// The brokers that the access rules or the TLS mode keep out, and which of them belong to the cluster.
 ///
 /// Anybody can try to register, so a refusal alone is no problem. It is reported if the cluster is known to have that broker,
-/// or if the node has no other. `ServingState` gets the refused brokers that a peer has.
+/// or if the node has no other. `ServingState` gets the refused brokers that a peer has. Those of a RocketMQ cluster that
+/// is not listed are kept out on purpose, so it gets them only if the list allows no broker at all, which shows a wrong name.
 final class RefusedBrokers {
     /// Why a registration was refused.
     enum Cause {
         case address(RequestOrigin)
+        /// Its RocketMQ cluster is not listed.
+        case cluster
         /// An account, a view or TLS, in words.
         case other(String)
     }
@@ -142,14 +145,25 @@ final class RefusedBrokers {
         let (now, policy, isEarly) = (node.platform.now, node.access.policy, isEarly)
         refusals = refusals.filter { broker, refusal in
             if case .address(let origin) = refusal.cause, policy.admits(.register, from: origin) { return false }
+            if case .cluster = refusal.cause, policy.rules.admits(cluster: broker.cluster) { return false }
             return now - refusal.last < Self.memory && !hasAcceptedHolder(broker)
         }
         for (broker, refusal) in refusals where !refusal.isKnown { refusals[broker]?.isKnown = isKnown(broker) }
         foreseen = foreseen.filter { isEarly && wouldRefuse($1) && !hasAcceptedHolder($0) }
+        let isListWrong = policy.rules.clusters != nil && allowsNoKnownBroker
         func slots(_ brokers: some Sequence<ReplicaIdentity>) -> Set<String> {
-            Set(brokers.filter(isAtPeer).map(\.slot))
+            Set(
+                brokers.filter { (isListWrong || policy.rules.admits(cluster: $0.cluster)) && isAtPeer($0) }.map(\.slot)
+            )
         }
         node.serving.handle(.refusals(seen: slots(refusals.keys), foreseen: slots(foreseen.keys)))
+    }
+
+    /// Whether this node has no broker, and the listed nodes have only brokers of RocketMQ clusters that may not register here.
+    private var allowsNoKnownBroker: Bool {
+        let clusters = Set(node.serving.listed.brokers.map(\.cluster))
+        return node.core.content == .empty && !clusters.isEmpty
+            && !clusters.contains(where: node.access.policy.rules.admits(cluster:))
     }
 
     /// Whether the current rules accept the heartbeats of a broker with this name and id.
@@ -179,8 +193,13 @@ final class RefusedBrokers {
         }
     }
 
-    /// The line of configuration that allows all reported brokers; nil if none is refused for its address.
+    /// The line of configuration that allows all brokers that are refused for their address, or else the first refused cluster.
     var allowingLine: String? {
+        let cluster = reported.first { if case .cluster = $0.value.cause { true } else { false } }?.key.cluster
+        return networksLine ?? cluster.flatMap { node.access.policy.line(allowing: $0)?.text }
+    }
+
+    private var networksLine: String? {
         let origins = reported.compactMap { if case .address(let origin) = $0.value.cause { origin } else { nil } }
         return node.access.policy.line(allowing: origins, .register)?.text
     }
@@ -188,7 +207,7 @@ final class RefusedBrokers {
     /// One finding for each name and id.
     var findings: [(statement: Statement, since: Duration?)] {
         guard !refusals.isEmpty else { return [] }
-        let line = allowingLine
+        let line = networksLine
         var slots: Set<String> = []
         return reported.filter { slots.insert($0.key.slot).inserted }.map { broker, refusal in
             var statement = Statement(.refusedBroker, broker.slot, [.host: refusal.host])
@@ -196,6 +215,10 @@ final class RefusedBrokers {
             case .address(let origin):
                 statement.values[.detail] = node.access.policy.reason(.register, origin)
                 statement.values[.setting] = line
+            case .cluster:
+                statement.problem = .refusedCluster
+                statement.values[.detail] = node.access.policy.reason(cluster: broker.cluster)
+                statement.values[.setting] = node.access.policy.line(allowing: broker.cluster)?.text
             case .other(let reason): statement.values[.detail] = reason
             }
             return (statement, node.platform.now - refusal.first)

@@ -6,6 +6,7 @@
 //
 // Everything runs on the platform's one thread. The cores decide; this shell only carries between them.
 
+import AccessControl
 import Basics
 import FailureDetector
 import GossipCore
@@ -146,7 +147,7 @@ final class GossipShell {
     }
 
     private func reportProgress() {
-        let progress = core.progress(now: now)
+        let progress = core.progress(now: now, admits: node.access.policy.rules.admits(cluster:))
         if node.core.serving.isNews(progress) { node.serving.handle(.gossip(progress)) }
     }
 
@@ -286,7 +287,8 @@ final class GossipShell {
                 if let host = connection.remote?.host { discovery.connected(from: host) }
             }
         case .forgotDeletions(let stamp): node.keyValues?.keep(forgotten: stamp)
-        case .evidence(let replica, let evidence): node.detect(.broker(.firstHand(replica), .peer(evidence)))
+        case .evidence(let replica, let evidence):
+            node.detect(.broker(.firstHand(replica), .peer(node.core.usable(evidence, for: replica))))
         case .learnedEvidence(let replica, let evidence):
             if let id = node.core.brokerID(of: replica) { node.detect(.broker(id, .peer(evidence))) }
         case .offer(let replicas, let images): offer(replicas, images: images, now, wallTime)

@@ -64,6 +64,7 @@ enum NodeProblem {
         case .missingController: return ended("the controller of this node is no longer missing")
         case .reloadFailed: return ended("this node has loaded its configuration without an error")
         case .certificate: return ended("this node has a new certificate")
+        case .sharedTopic: return ended("the RocketMQ clusters \(subject) no longer share a topic in use")
         case .unreadQueues: return ended("topic \(subject) no longer has more write queues than read queues")
         case .silentBroker:
             if tables.isRegistered(name, id: id) { return ended("\(name):\(id) sends heartbeats again") }

@@ -8,7 +8,7 @@ import Serving
 /// | file | content |
 /// |---|---|
 /// | kvConfig.json.brokers | `{"brokers":["a","b","c"]}`. Its reader rejects any other key. |
-/// | kvConfig.json.waits | `{"withoutMaster":["b"],"waitedMillis":{"c":12000}}`. It is first written when it has an entry. |
+/// | kvConfig.json.waits | `{"withoutMaster":["b"],"waitedMillis":{"c":12000},"clusters":{"a":"Shop"}}`. It is first written when it has an entry. |
 ///
 /// Without the first file, a start is a first start. The second one only shortens waits, so it may be missing or outdated.
 final class BrokerFiles {
@@ -130,6 +130,9 @@ private struct Waits: RemotingBody {
                 while let name = try reader.nextKey()?.string {
                     groups.waited[name] = .milliseconds(UInt32(clamping: try reader.readInt64() ?? 0))
                 }
+            case "clusters":
+                guard try reader.beginObject() else { continue }
+                while let name = try reader.nextKey()?.string { groups.clusters[name] = try reader.readString() }
             default: try reader.skipValue()
             }
         }
@@ -144,6 +147,7 @@ private struct Waits: RemotingBody {
                 json.add((time + .microseconds(999)).wholeMilliseconds)
             }
         }
+        if !groups.clusters.isEmpty { json.member("clusters", encoding: groups.clusters) }
     }
 }
 

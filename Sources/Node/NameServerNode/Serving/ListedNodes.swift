@@ -1,3 +1,4 @@
+import AccessControl
 import Basics
 import NameServerCore
 import Platform
@@ -47,7 +48,11 @@ final class ListedNodes {
                 let groups = groups(in: result, of: name).filter { $0.key.utf8.count <= limits.nameBytes }
                 answers[name] = Set(groups.values.flatMap(\.replicas))
                 if !groups.isEmpty { withBrokers.append(name) }
-                masters.formUnion(groups.filter { $0.value.brokerAddrs[0] != nil }.keys.sorted().prefix(limits.brokers))
+                let rules = node.access.policy.rules
+                let awaited = groups.filter {
+                    $0.value.brokerAddrs[0] != nil && rules.admits(cluster: $0.value.cluster)
+                }
+                masters.formUnion(awaited.keys.sorted().prefix(limits.brokers))
                 if case .success = result { isAnswered = true }
                 pending -= 1
                 if pending == 0 {

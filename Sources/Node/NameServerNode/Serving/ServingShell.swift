@@ -1,3 +1,4 @@
+import AccessControl
 import Basics
 import GossipCore
 import NameServerCore
@@ -27,10 +28,13 @@ final class ServingShell {
                 [unowned self] in groups
             }
         }
-        let known = options.allBrokerGroups.isEmpty ? files?.stored : KnownGroups(names: options.allBrokerGroups)
-        let peers = node.inspectGossip { $0.progress(now: now) }
+        var known =
+            options.allBrokerGroups.isEmpty
+            ? files?.stored ?? KnownGroups() : KnownGroups(names: options.allBrokerGroups)
+        known.withoutMaster.formUnion(ofUnlistedClusters(known.names))
+        let peers = node.inspectGossip { $0.progress(now: now, admits: options.access.rules.admits(cluster:)) }
         node.core.serving = ServingState(
-            ServingSettings(options), known: known ?? KnownGroups(), peers: peers ?? PeerProgress(), now: now)
+            ServingSettings(options), known: known, peers: peers ?? PeerProgress(), now: now)
         isRunning = true
         handle(.timer)
     }
@@ -40,6 +44,23 @@ final class ServingShell {
         timer.cancel()
         files?.stop()
         listed.stop()
+    }
+
+    /// Stops waiting for the groups that a reload has kept out.
+    func dismissUnlistedClusters() {
+        let names = ofUnlistedClusters(node.core.serving.missingGroups)
+        if !names.isEmpty { handle(.unlisted(names)) }
+    }
+
+    /// Those of the groups whose RocketMQ cluster is known, and may not register.
+    private func ofUnlistedClusters(_ names: Set<String>) -> Set<String> {
+        let rules = node.access.policy.rules
+        guard rules.clusters != nil, !names.isEmpty else { return [] }
+        // The topics' file serves where the other one has no clusters, as after an upgrade.
+        var clusters = node.core.rememberedClusters.merging(files?.stored.clusters ?? [:]) { $1 }
+        let atPeers = listed.brokers.map { ($0.name, $0.cluster) }
+        clusters.merge(Dictionary(atPeers) { rules.admits(cluster: $0) ? $0 : $1 }) { own, _ in own }
+        return names.filter { clusters[$0].map(rules.admits(cluster:)) == false }
     }
 
     /// The tables have changed.
@@ -85,7 +106,9 @@ final class ServingShell {
 
     private func carryOut(_ effect: ServingEffect) {
         switch effect {
-        case .ask(let skipped): listed.ask(except: skipped) { [unowned self] in handle($0) }
+        case .ask(let skipped):
+            // An empty handover does not show that a peer has no brokers, if this node may have kept them out.
+            listed.ask(except: node.access.policy.rules.clusters == nil ? skipped : []) { [unowned self] in handle($0) }
         case .store: files?.update()
         case .changed(let text, let facts, let isWarning):
             var event = GossipEvent(kind: .state, level: isWarning ? .warning : .info, text: text)
@@ -107,6 +130,10 @@ final class ServingShell {
             var groups = KnownGroups(names: missing.union(tables.brokersWithTopics))
             groups.withoutMaster = groups.names.filter { !tables.hasMaster($0) && !missing.contains($0) }
             groups.waited = tables.serving.waited(now: node.platform.now).filter { !tables.hasMaster($0.key) }
+            let stored = files?.stored.clusters ?? [:]
+            guard tables.hasSeveralClusters || !stored.isEmpty else { return groups }
+            for name in groups.names { groups.clusters[name] = tables.cluster(ofGroup: name) ?? stored[name] }
+            if Set(groups.clusters.values).count < 2 { groups.clusters = [:] }
             return groups
         }
     }

@@ -12,7 +12,10 @@ extension AccessOptions {
     init(_ source: NodeSource, format: LogFormat) {
         self.init()
         let configured = source.settings.cluster.access
-        for requestClass in RequestClass.allCases { syntax[requestClass] = source.syntax(of: requestClass) }
+        for requestClass in RequestClass.allCases {
+            syntax[requestClass] = source.syntax(of: "access.\(requestClass).networks")
+        }
+        clusterSyntax = source.syntax(of: AccessRules.clustersKey)
         rules = configured.rules
         accounts = configured.accountsFile.map {
             AccountsSource(path: $0) { try AccountsFile.parse(bytes: $0, fileName: $1) }
@@ -35,9 +38,8 @@ extension AccessOptions {
 }
 
 extension NodeSource {
-    /// Where the networks of a class must be written, so that no stronger source overrides them.
-    fileprivate func syntax(of requestClass: RequestClass) -> AllowingLine.Syntax {
-        let key = "access.\(requestClass).networks"
+    /// Where a setting must be written, so that no stronger source overrides it.
+    fileprivate func syntax(of key: String) -> AllowingLine.Syntax {
         if settings.sources[key] == "--set" { return .flag }
         if settings.sources[key] == SettingOverrides.variable(of: key) || file == nil { return .variable }
         return rocketMQ == nil ? .yaml : .properties

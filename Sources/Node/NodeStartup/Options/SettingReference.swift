@@ -210,6 +210,9 @@ package struct SettingReference {
                 + "are in `lookup.networks`"),
         "access.register.accounts": .init(
             "Whether registrations must be signed. Brokers of RocketMQ 4.9 and older never sign them"),
+        "access.register.clusters": .init(
+            "List of the RocketMQ clusters (`brokerClusterName`) whose brokers may register. Default: all. `[]` allows none"
+        ),
         "access.administer.networks": .init(
             """
             Networks that may change key-values, permissions, topics and settings. If only `administer.accounts` is \

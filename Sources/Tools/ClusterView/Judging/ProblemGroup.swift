@@ -68,7 +68,7 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
         if [.missingTopic, .cutOffTopics, .unansweringMaster].contains(first.problem) {
             statement.values[.nodes] = first.statement.values[.nodes]
         }
-        if first.problem == .refusedBroker {
+        if first.kind == .refusedBroker {
             statement.values[.detail] = first.statement.values[.detail]
             statement.values[.setting] = findings.lazy.compactMap { $0.statement.values[.setting] }.first
         }

@@ -21,6 +21,8 @@ package enum LearnOutcome: Hashable, Sendable, CaseIterable {
     case malformed
     /// `NameServerLimits`: brokers, topics and clusters, each counted over first-hand and learned ones; lengths of names.
     case limit
+    /// Its RocketMQ cluster may not register at this node.
+    case unlistedCluster
     /// It has no lease, or that has ended.
     case outdated
 }

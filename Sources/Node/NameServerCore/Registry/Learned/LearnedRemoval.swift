@@ -15,6 +15,7 @@ extension BrokerRegistry {
         _ state: LearnedState, ofLearned replica: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
         guard let id = learnedTable.entry(of: replica) else { return }
+        guard admits(cluster: replica.cluster) || state.leaseEnd <= learnedTable[id].replica.usableUntil else { return }
         learnedTable.setLease(state, of: id)
         reportLease(of: id, arrival, &directives)
     }
