@@ -90,15 +90,40 @@ struct LearnedModel {
         let replicas = (entries.values.map(\.hearsay) + givingWay.values).filter { $0.name == name }
         guard let first = replicas.min(by: { $0.id < $1.id }) else { return nil }
         let isSmallest = model.groups[name]?.smallest ?? first.id >= first.id
-        return first.id == 0 || first.actingMaster != nil && isSmallest ? first : nil
+        return first.id == 0 || first.maySupply && isSmallest ? first : nil
     }
 
-    /// The topics of a supplier stay if its group has a first-hand replica.
+    /// The topics of a supplier stay if its group has another replica.
     mutating func remove(_ replica: ReplicaIdentity, beside model: inout ReferenceModel) {
         if let supplier = supplier(of: replica.name, model), supplier.identity == replica {
             keepTopics(of: supplier, in: &model)
+            entries[replica] = nil
+            if model.groups[replica.name] == nil { giveToSlave(supplier.topics, of: replica.name) }
         }
         (entries[replica], givingWay[replica]) = (nil, nil)
+    }
+
+    /// The topics of a group that has lost its last first-hand replica stay with a learned slave.
+    mutating func keepTopics(ofGroupsIn former: ReferenceModel, thatLeft model: ReferenceModel) {
+        for name in former.groups.keys where model.groups[name] == nil {
+            let topics = former.topics.compactMap { topic, groups in
+                groups[name].map {
+                    let queues = ImageTopic(
+                        readQueues: $0.readQueueNums, writeQueues: $0.writeQueueNums, permission: $0.perm,
+                        systemFlag: $0.topicSysFlag)
+                    return (name: topic, topic: queues)
+                }
+            }
+            giveToSlave(topics, of: name)
+        }
+    }
+
+    private mutating func giveToSlave(_ topics: [(name: String, topic: ImageTopic)], of name: String) {
+        guard let heir = entries.keys.filter({ $0.name == name }).min(by: { $0.id < $1.id }), heir.id != 0,
+            let own = entries[heir]?.hearsay.topics.map(\.name), !topics.isEmpty
+        else { return }
+        entries[heir]?.hearsay.topics += topics.filter { !own.contains($0.name) }
+        entries[heir]?.hearsay.hasExtras = true
     }
 
     private func keepTopics(of replica: Hearsay, in model: inout ReferenceModel) {
@@ -180,7 +205,7 @@ struct LearnedModel {
     }
 
     private func contributes(_ replica: Hearsay, to merged: ReferenceModel) -> Bool {
-        replica.id == 0 || replica.actingMaster != nil && merged.groups[replica.name]?.smallest == replica.id
+        replica.id == 0 || replica.maySupply && merged.groups[replica.name]?.smallest == replica.id
     }
 }
 
@@ -218,6 +243,8 @@ extension ReferenceModel {
 }
 
 extension Hearsay {
+    fileprivate var maySupply: Bool { actingMaster != nil || hasExtras }
+
     fileprivate mutating func setPermissions(grants: Bool) {
         for index in topics.indices {
             topics[index].topic.permission = grants ? 6 : topics[index].topic.permission & ~2

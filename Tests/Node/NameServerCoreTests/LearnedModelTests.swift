@@ -52,6 +52,8 @@ private struct LearnedRun {
     let node = CoreNode.tracking()
     var model = ReferenceModel()
     var hearsay = LearnedModel()
+    /// The model before the step has removed first-hand replicas.
+    var formerModel = ReferenceModel()
     var generator: SeededGenerator
     var latest = Registration()
     var disagreement = ""
@@ -76,6 +78,8 @@ private struct LearnedRun {
         let pause = Duration.milliseconds(any(60))
         _ = node.takeDirectives()
         node.pass(pause)
+        formerModel = model
+        defer { hearsay.keepTopics(ofGroupsIn: formerModel, thatLeft: model) }
         switch any(100) {
         case 0..<22: return register()
         case 22..<62: return learn()
@@ -191,9 +195,23 @@ private struct LearnedRun {
         node.pass(pause)
         node.scan()
         let before = hearsay.entries.count
+        // No rule orders the removals of one scan, and the order decides whose queues stay. So the model follows the node's.
+        var connections: Set<UInt64> = []
+        for directive in node.takeDirectives() {
+            switch directive {
+            case .learnedDropped(let replica, _) where hearsay.entries[replica]?.usableUntil ?? node.now < node.now:
+                hearsay.remove(replica, beside: &model)
+            case .firstHand(.removed(_, let broker, _)):
+                let key = ReferenceModel.LiveKey(cluster: broker.cluster, name: broker.name, address: broker.address)
+                connections.formUnion(model.scan(now: node.now, only: key))
+                hearsay.keepTopics(ofGroupsIn: formerModel, thatLeft: model)
+            default: break
+            }
+            formerModel = model
+        }
         hearsay.scan(now: node.now, beside: &model)
         counts.ranOut += before - hearsay.entries.count
-        for connection in model.scan(now: node.now) {
+        for connection in connections.union(model.scan(now: node.now)) {
             node.close(connection)
             model.close(connection)
         }

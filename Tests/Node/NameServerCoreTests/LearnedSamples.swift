@@ -17,8 +17,11 @@ struct Hearsay {
         ("A", ImageTopic(readQueues: 8, writeQueues: 8, permission: 6)),
         ("B", ImageTopic(readQueues: 4, writeQueues: 4, permission: 6)),
     ]
+    /// Only for the model: it has got topics from a replica of its group that has left.
+    var hasExtras = false
     var origin = "ns-2"
     var isProvisional = false
+    var isFromHandover = false
     /// Besides its own learned entry, which `CoreNode.learn` adds.
     var laterThan: [ReplicaIdentity] = []
     /// From when it is learned.
@@ -50,7 +53,7 @@ struct Hearsay {
         summary.registrationHash = images.registrationHash(of: 0, RegistrationFields(summary), under: Hearsay.key)
         var replica = LearnedReplica(
             summary: summary, origin: origin, state: .leased(until: now + usableFor, isProvisional: isProvisional))
-        replica.laterThan = laterThan
+        (replica.laterThan, replica.isFromHandover) = (laterThan, isFromHandover)
         return LearnedRegistration(replica: replica, image: images.encoded(replica: 0))
     }
 }

@@ -26,6 +26,20 @@ import Testing
         #expect(node.core.counters.errors == 0)
     }
 
+    /// A peer that has just been paused still lists brokers whose timeout has passed.
+    @Test(arguments: [(37, false, LearnOutcome.learned), (38, false, .outdated), (1, true, .outdated)])
+    func aHandoverBringsAnExpiredBrokerOnlyIfItCanWaitForItsCluster(
+        overdue: Int, clusterLives: Bool, expected: LearnOutcome
+    ) {
+        let node = CoreNode.protecting()
+        node.pass(.seconds(100))
+        if clusterLives {
+            node.register(Registration().with { ($0.name, $0.address) = ("broker-b", "10.0.0.3:10911") })
+        }
+        #expect(
+            node.learn(Hearsay().with { ($0.isFromHandover, $0.usableFor) = (true, .seconds(-overdue)) }) == expected)
+    }
+
     @Test("One learned replica for each place; the newer one has it") func ranks() {
         let node = CoreNode.tracking()
         #expect(node.learn(Hearsay().with { $0.stateVersion = 3 }) == .learned)

@@ -206,6 +206,38 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         #expect(node.writers("Orders") == "aB")
     }
 
+    @Test(arguments: [false, true]) func theyStayWithALearnedOldSlaveWhenTheMasterLeaves(masterRegisters: Bool) {
+        let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
+        let master = whole.with { $0.actingMaster = nil }
+        let slave = master.with { ($0.id, $0.address) = ("1", "10.0.0.2:10911") }
+        source.register(master)
+        source.register(slave, from: 2)
+        node.takeHandover(from: source)
+        if masterRegisters { node.register(master) }
+        for node in [source, node] { node.unregister() }
+        #expect(source.routeData("Orders")?.queueDatas.count == 1)
+        expectSameRoutes(node, source, "while the slave is learned")
+        node.register(slave, from: 2)
+        expectSameRoutes(node, source, "first-hand")
+    }
+
+    /// The registration of a 4.x slave is no table, so it removes nothing.
+    @Test(arguments: [false, true]) func theyStayWithAnOldSlaveThatRegisters(registersFirst: Bool) {
+        let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
+        for node in [source, node] {
+            _ = node.call(RequestCode.updateNameServerConfig, body: "deleteTopicWithBrokerRegistration=true")
+        }
+        let slave = whole.with { ($0.id, $0.address, $0.actingMaster) = ("1", "10.0.0.2:10911", nil) }
+        source.register(whole.with { $0.actingMaster = nil })
+        source.register(slave, from: 2)
+        source.unregister()
+        if registersFirst { node.register(slave, from: 2) }
+        node.takeHandover(from: source)
+        node.register(slave, from: 2)
+        #expect(source.routeData("Orders")?.queueDatas.count == 1)
+        expectSameRoutes(node, source)
+    }
+
     @Test func theyStayWhenAnotherMasterReplacesTheLearnedOne() {
         let (source, node) = (start(), CoreNode.protecting())
         node.takeHandover(from: source)

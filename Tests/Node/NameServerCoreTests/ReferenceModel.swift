@@ -261,9 +261,9 @@ struct ReferenceModel {
     /// Gives the connections to close.
     ///
     /// - Parameter order: in which brokers that are due together expire. No rule prescribes it.
-    mutating func scan(now: Instant, order: [LiveKey] = []) -> Set<UInt64> {
+    mutating func scan(now: Instant, order: [LiveKey] = [], only: LiveKey? = nil) -> Set<UInt64> {
         var connections: Set<UInt64> = []
-        for key in order + live.keys {
+        for key in order + live.keys where only ?? key == key {
             guard var entry = live[key], entry.lastHeard + entry.timeout < now else { continue }
             connections.insert(entry.connection)
             if let group = groups[key.name],

@@ -53,7 +53,7 @@ extension BrokerRegistry {
         for (id, topic) in added { add(id, topic) }
     }
 
-    private func ordering(of topic: TopicID) -> TopicMarks.Ordering {
+    func ordering(of topic: TopicID) -> TopicMarks.Ordering {
         guard tables.topics.exists(topic) else { return .unknown }
         return tables.topics.ordered.contains(topic) ? .ordered : .plain
     }
@@ -97,16 +97,21 @@ extension BrokerRegistry {
         // A handover has the additions of 217 as changes of operators.
         let added = contributes ? firstHand?.unregisteredAdditions(to: group, tables) ?? [] : []
         for id in topics(of: group, outside: record.image == nil ? [] : record.ids).subtracting(added).sorted() {
-            guard let entry = tables.topics.entry(of: group, in: id),
-                ImageLimits.nameBytes.contains(tables.names.topics.bytes(of: id).count)
-            else { continue }
-            var topic = ImageTopic(
-                readQueues: entry.readQueues, writeQueues: entry.writeQueues, permission: entry.permission,
-                systemFlag: entry.systemFlag)
-            topic.marks = TopicMarks(isExtra: true)
-            leftovers.extra.append((id, topic))
+            if let topic = extraTopic(id, of: group) { leftovers.extra.append((id, topic)) }
         }
         return leftovers
+    }
+
+    /// The group's queues of a topic; nil if it has none, or if no image can carry the name.
+    func extraTopic(_ id: TopicID, of group: GroupID) -> ImageTopic? {
+        guard let entry = tables.topics.entry(of: group, in: id),
+            ImageLimits.nameBytes.contains(tables.names.topics.bytes(of: id).count)
+        else { return nil }
+        var topic = ImageTopic(
+            readQueues: entry.readQueues, writeQueues: entry.writeQueues, permission: entry.permission,
+            systemFlag: entry.systemFlag)
+        topic.marks = TopicMarks(isExtra: true)
+        return topic
     }
 
     /// A digest of `leftovers` that is the same at all nodes which have the same ones; 0 without any.

@@ -307,6 +307,29 @@ struct LearnedTable: ~Copyable {
         entries[id.index] = entry
     }
 
+    /// Gives a slave topics of its group that it has not registered, unless it has them. It then supplies the group's topics.
+    mutating func addExtras(
+        _ extras: [(name: String, topic: ImageTopic)], to id: LearnedID, _ tables: inout RouteTables
+    ) {
+        let (group, isReadOnly) = (group(of: id), self[id].replica.summary.actingMaster == true)
+        for (name, topic) in extras where self[id].places.count < ImageLimits.topics {
+            name.withBytes { name in
+                if let known = topicNames.lookup(name), topics[known.index].contains(where: { $0.replica == id }) {
+                    return
+                }
+                var topic = topic
+                topic.marks = TopicMarks(ordering: topic.marks.ordering, presence: topic.marks.presence, isExtra: true)
+                let place = putQueue(topic, named: name, of: id, at: self[id].places.count, isReadOnly: isReadOnly)
+                entries[id.index]?.places.append(place)
+                entries[id.index]?.imageBytes += RegistrationImage.encodedBytes(topic, name)
+            }
+        }
+        if !extras.isEmpty, let slot = groups[group.index].slots.firstIndex(where: { $0.replica == id }) {
+            groups[group.index].slots[slot].mayAct = true
+        }
+        stamp(id, &tables)
+    }
+
     /// Removes a topic from a replica, and updates the registration hash. Returns whether the replica had it.
     private mutating func removeTopic(
         named name: UnsafeRawBufferPointer, from id: LearnedID, hash: KeyedHash, _ tables: inout RouteTables

@@ -53,12 +53,7 @@ extension BrokerRegistry {
             inheritChanges(of: id, by: live)
             directives.append(.firstHand(.administered))
         }
-        if properties.deleteTopicWithBrokerRegistration {
-            // The registration was the whole table, so the copy adds no topics.
-            learnedTable.remove(id, &tables)
-        } else if !tables.contributesTopics(live) || hasRegisteredAll(of: id, in: tables.live[live].key.group) {
-            endGivingWay(id)
-        }
+        endGivingWayIfComplete(id, to: live, hasMappings: false)
     }
 
     private mutating func beginGivingWay(_ id: LearnedID, _ arrival: Arrival) {
@@ -73,10 +68,15 @@ extension BrokerRegistry {
             return
         }
         if step.registration.request.brokerID == 0 { inheritChanges(of: id, by: step.live) }
+        endGivingWayIfComplete(id, to: step.live, hasMappings: !step.body.mappingInfos.isEmpty)
+    }
+
+    private mutating func endGivingWayIfComplete(_ id: LearnedID, to live: LiveID, hasMappings: Bool) {
+        guard tables.contributesTopics(live) else { return endGivingWay(id) }
         // With this setting a registration is the whole table, and removes all other topics of its group.
-        if properties.deleteTopicWithBrokerRegistration, step.body.mappingInfos.isEmpty {
+        if properties.deleteTopicWithBrokerRegistration, !hasMappings {
             learnedTable.remove(id, &tables)
-        } else if !step.standing.contributesTopics || hasRegisteredAll(of: id, in: step.registration.names.group) {
+        } else if hasRegisteredAll(of: id, in: tables.live[live].key.group) {
             endGivingWay(id)
         }
     }
@@ -121,10 +121,37 @@ extension BrokerRegistry {
 
     // MARK: The topics that stay
 
-    /// Call it before a learned entry is removed. If it supplies the topics of a group that has a first-hand replica, they stay.
+    /// Call it before a learned entry is removed. If it supplies the topics of a group that has another replica, they stay.
     mutating func leaveTopics(of id: LearnedID) {
         let group = shownGroup(learnedTable.group(of: id))
-        if let firstHand = group.firstHand, contributor(to: group) == id { keepTopics(of: id, in: firstHand) }
+        guard contributor(to: group) == id else { return }
+        if let firstHand = group.firstHand { return keepTopics(of: id, in: firstHand) }
+        guard let heir = learnedSlave(of: group, besides: id) else { return }
+        let topics = learnedTable[id].places.map {
+            (learnedTable.topicNames.text(of: $0.topic), learnedTable[$0].topic)
+        }
+        learnedTable.addExtras(topics, to: heir, &tables)
+    }
+
+    /// Call it before a group loses its last first-hand replica. If a learned slave is left, the topics stay with it.
+    mutating func leaveTopics(of group: GroupID) {
+        guard !learnedTable.isEmpty, let heir = learnedSlave(of: shownGroup(group), besides: nil) else { return }
+        let topics = tables.groups[group].topics.sorted().compactMap { id in
+            extraTopic(id, of: group).map { topic in
+                var topic = topic
+                let isDropped = tables.topics.entry(of: group, in: id)?.settings.isDropped == true
+                topic.marks = TopicMarks(ordering: ordering(of: id), presence: isDropped ? .dropped : .assumed)
+                return (tables.names.topics.text(of: id), topic)
+            }
+        }
+        learnedTable.addExtras(topics, to: heir, &tables)
+    }
+
+    /// The group's other learned replica with the smallest id, unless that is a master.
+    private func learnedSlave(of group: ShownGroup, besides id: LearnedID?) -> LearnedID? {
+        let slots = group.learned.map { learnedTable.groups[$0.index].slots } ?? []
+        let first = slots.first { $0.replica != id && !learnedTable[$0.replica].isGivingWay }
+        return first?.brokerID == 0 ? nil : first?.replica
     }
 
     /// Gives the first-hand group the learned entry's topics that it lacks, and the marks of those that its master has not named.

@@ -156,11 +156,12 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
             && life.peers.contains { $0.node?.inspectTables { $0.detector.isOutage } == true }
     }
 
-    /// Whether some node has had neither a registration of the broker nor a regular answer of its port.
+    /// Whether some node has had no registration of the broker, and gets no regular answer of its port.
     private func isUnprobedCopy(_ broker: SimulatedBroker) -> Bool {
-        cluster.nodes.contains {
+        let isSilent = !broker.isUp || broker.host.pause != nil
+        return cluster.nodes.contains {
             let wire = cluster.truth.wire[$0, broker]
-            return wire.registeredAt == nil && (wire.answeredAt == nil || broker.deniesProbes)
+            return wire.registeredAt == nil && (wire.answeredAt == nil || broker.deniesProbes || isSilent)
         }
     }
 
