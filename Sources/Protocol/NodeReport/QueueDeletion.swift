@@ -10,9 +10,4 @@ package enum QueueDeletion {
     package static let foundField: StaticString = "found"
     /// With this field in EXPLAIN_TOPIC, a node that knows the request sets `TopicState.deletesQueues`.
     package static let abilityField: StaticString = "deletesQueues"
-
-    /// The text of the event.
-    package static func eventText(topic: String, group: String) -> String {
-        "queues of topic \(topic) deleted from \(group) by request"
-    }
 }

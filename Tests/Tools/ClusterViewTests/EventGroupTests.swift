@@ -90,28 +90,41 @@ import Testing
         #expect(groups.map(\.kind) == (isCut ? ["heartbeatsStopped"] : ["problemBegan", "problemClosed"]))
     }
 
-    /// The texts are those of commit 542e848, whose nodes record "is over" while the partition lasts.
-    @Test func eventsOfReleasedNodes() {
+    /// The texts are those of commit 542e848, whose events have neither a cause nor parameters.
+    @Test func storedEventsWithoutParametersAreShownAsRecorded() {
         let label = "a:0 at 10.0.0.1:10911"
-        let there = "\(label) has fallen silent at ns-2, while this node heard it 9 ms ago. Check the network"
         let events = [
+            event(100, at: 2, "diverged", text: "\(label) has been silent here for 38000 ms"),
             event(
-                100, at: 2, "diverged", text: "\(label) has been silent here for 38000 ms, while ns-1 heard it 9 ms ago"
-            ),
-            event(105, at: 1, "diverged", text: there),
-            event(127, at: 1, "healed", text: "\(label): lateThere with ns-2 is over after 26829 ms"),
-            event(135, at: 1, "diverged", text: there), event(183, at: 2, "expired"),
-            event(183, at: 2, "healed", text: "\(label): lateHere with ns-1 is over after 83000 ms"),
+                105, at: 1, "diverged", text: "\(label) has fallen silent at ns-2, while this node heard it 9 ms ago"),
+            event(183, at: 2, "expired"),
             event(189, at: 1, "diverged", text: "ns-2 lacks \(label), which is registered here. Check"),
-            event(189, at: 2, "diverged", text: "ns-1 has \(label), which is not registered here. Check"),
             event(900, at: 2, "registered"),
             event(901, at: 2, "healed", text: "\(label): missingHere with ns-1 is over after 711000 ms"),
         ]
-        #expect(
-            lines(events) == [
-                "100 ns-2 ns-2 receives no heartbeats from a:0", "183 ns-2 a expired at 2",
-                "900 ns-2 ns-2 receives heartbeats from a:0 again",
-            ])
+        #expect(history(events).groups.map(\.headline) == events.map(\.event.text))
+    }
+
+    @Test(arguments: [("learnedRegistered", 0), ("learnedExpired", 1)])
+    func aLearnedBrokerThatRegistersHasNotLeft(sentence: String, count: Int) {
+        var dropped = event(1, at: 1, "learnedDropped")
+        dropped.event.parameters = ["sentence": sentence]
+        #expect(lines([dropped]).count == count)
+    }
+
+    @Test(arguments: [
+        ("keyValueChanged", "configuration shop/a set b deleted, replicated from ns-2", ["key": "shop/a set b"]),
+        ("keyValueChanged", "configuration shop/colour set by request", ["key": "shop/colour"]),
+        ("keyValueChanged", "a drained by request", [:]),
+        ("topicDeleted", "topic T deleted from 2 learned broker groups by request", ["topic": "T"]),
+        ("writePermissionWiped", "write permission wiped on 18 topics of a by request", ["group": "a"]),
+        ("learnedDropped", "a:0, learned from ns-2, now registers with this node", ["sentence": "learnedRegistered"]),
+    ])
+    func theStatusOfTheLastReleaseHasOnlyTexts(kind: String, text: String, facts: [String: String]) {
+        var event = event(1, at: 1, kind, text: text).event
+        #expect(event.facts == facts)
+        event.parameters = ["sentence": "other"]
+        #expect(event.facts == event.parameters)
     }
 
     @Test func onlyBrokersWithTheSameNodesShareALine() {

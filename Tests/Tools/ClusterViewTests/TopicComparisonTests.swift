@@ -40,7 +40,8 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
 
     /// The advice must not delete the whole topic.
     @Test func queuesDeletedAtOneNode() {
-        let deletion = event(1, "topicDeleted", text: QueueDeletion.eventText(topic: "T", group: "b"), ago: 12_000)
+        var deletion = event(1, "topicDeleted", text: "any words", ago: 12_000)
+        deletion.parameters = ["sentence": "topicDeleted", "topic": "T", "groups": "1", "group": "b"]
         let nodes = [ours(1, both), ours(2, both, events: [deletion])]
         let found = rows(nodes, ["T": [queues(["a": (8, 8, 6), "b": (8, 8, 6)]), queues(["a": (8, 8, 6)])]])
         #expect(found.map(\.row) == ["topic T on b ns-1|ns-2 12000"])

@@ -86,6 +86,11 @@ extension NameServer {
             kind: EventKind(rawValue: event.kind.rawValue), broker: event.broker?.name, id: event.broker?.id,
             text: event.text)
         (report.cluster, report.address) = (event.broker?.cluster, event.broker?.address)
+        // Parameters need reflection, so they are sent only where the kind and the broker do not identify the change.
+        if event.broker == nil || event.kind == .learnedDropped, var parameters = event.facts?.parameters {
+            if let group = event.group { parameters["group"] = group }
+            report.parameters = parameters
+        }
         json.add(encoding: report)
     }
 

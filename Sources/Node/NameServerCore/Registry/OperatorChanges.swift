@@ -1,7 +1,6 @@
 // What operators change in the topics of registered brokers: 216 and 217 (protocol.md 2.15, 2.16).
 
 import Basics
-import NodeReport
 import Remoting
 
 extension BrokerRegistry {
@@ -64,9 +63,10 @@ extension BrokerRegistry {
             isLearned = false
         }
         let text = String(decoding: name, as: UTF8.self)
-        events.note(
+        let event = events.record(
             .topicDeleted, nil, .topicDeleted(topic: text, groups: 1, isLearned: isLearned),
-            QueueDeletion.eventText(topic: text, group: group), arrival, &directives)
+            "queues of topic \(text) deleted from \(group) by request", at: arrival.wallTime, group: group)
+        directives.append(.event(event))
     }
 
     private mutating func removeQueues(of groups: [GroupID], from topic: TopicID, _ directives: inout [Directive]) {

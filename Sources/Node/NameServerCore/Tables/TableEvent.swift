@@ -70,6 +70,8 @@ package struct TableEvent: Hashable, Sendable {
     package var text: String
     /// The names and numbers in `text`; nil if that had to be truncated.
     package var facts: EventFacts?
+    /// The broker group whose queues of a topic were deleted; nil for other events, and if the whole topic was deleted.
+    package var group: String?
 }
 
 /// The last events, for the node's status.
@@ -90,7 +92,8 @@ struct EventLog {
 
     /// Numbers the event and keeps it.
     mutating func record(
-        _ kind: TableEvent.Kind, _ broker: ReplicaIdentity?, _ facts: EventFacts, _ text: String, at wallTime: WallTime
+        _ kind: TableEvent.Kind, _ broker: ReplicaIdentity?, _ facts: EventFacts, _ text: String, at wallTime: WallTime,
+        group: String? = nil
     ) -> TableEvent {
         lastSequence += 1
         counts[kind, default: 0] += 1
@@ -102,7 +105,8 @@ struct EventLog {
         var text = text
         text.cut(to: Self.textBytes)
         let event = TableEvent(
-            sequence: lastSequence, wallTime: wallTime, kind: kind, broker: broker, text: text, facts: facts)
+            sequence: lastSequence, wallTime: wallTime, kind: kind, broker: broker, text: text, facts: facts,
+            group: facts == nil ? nil : group)
         if ring.count < Self.capacity {
             ring.append(event)
         } else {

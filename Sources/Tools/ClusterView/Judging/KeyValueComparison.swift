@@ -33,7 +33,7 @@ extension ClusterComparison {
             }.joined(separator: "; ")
             // They differ since the last of them changed.
             let changed = nodes.compactMap { node in
-                node.lastChange(.keyValueChanged) { $0.hasPrefix("configuration \(namespace)/\(key) ") }
+                node.lastChange(.keyValueChanged) { $0["key"] == "\(namespace)/\(key)" }
             }
             return ClusterDifference(
                 kind: .keyValue, subject: "\(namespace)/\(key)", here: ordered[0].members.map(\.name),

@@ -57,10 +57,10 @@ struct TopicWords {
         let it = topics.count == 1 ? "it" : "them"
         let holders = having.flatMap(\.nodes).map(\.name)
         let deleted = lacking.nodes.compactMap { node in
-            node.lastChange(.topicDeleted) { $0.hasPrefix("topic \(topics[0]) deleted ") }
+            node.lastChange(.topicDeleted) { $0["topic"] == topics[0] && $0["group"] == nil }
         }
         let queuesDeleted = lacking.nodes.compactMap { node in
-            node.lastChange(.topicDeleted) { $0 == QueueDeletion.eventText(topic: topics[0], group: broker) }
+            node.lastChange(.topicDeleted) { $0["topic"] == topics[0] && isAboutGroup($0) }
         }
         let advice: String
         if !queuesDeleted.isEmpty {
@@ -169,7 +169,7 @@ struct TopicWords {
 
     private var update: String { topicUpdate(topics[0], nameServers: sides.flatMap(\.nodes).addressList) }
 
-    private func isAboutGroup(_ text: String) -> Bool { text.hasSuffix(" of \(broker) by request") }
+    private func isAboutGroup(_ parameters: [String: String]) -> Bool { parameters["group"] == broker }
 
     private var permission: ClusterDifference {
         let text = sides.map { "\($0.names) \(verb("have", $0.nodes)) \($0.shape?.permText ?? "-")" }

@@ -141,11 +141,9 @@ package struct NodeReading: Sendable {
         }
     }
 
-    /// How long ago the latest of the node's events of a kind was whose text fits; nil when the node remembers none.
-    ///
-    /// For events about topics and keys, which the text alone names (`NameServerCore`, `TableEvent`).
-    func lastChange(_ kind: EventKind, _ fits: (String) -> Bool) -> Int64? {
-        guard let status, let event = status.events.last(where: { $0.kind == kind && fits($0.text) }) else {
+    /// How long ago the node's latest event of a kind was whose parameters fit; nil when the node remembers none.
+    func lastChange(_ kind: EventKind, _ fits: ([String: String]) -> Bool) -> Int64? {
+        guard let status, let event = status.events.last(where: { $0.kind == kind && fits($0.facts) }) else {
             return nil
         }
         return max(0, status.wallMillis - event.wallMillis)

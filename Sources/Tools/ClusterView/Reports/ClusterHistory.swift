@@ -65,10 +65,7 @@ package struct ClusterHistory: Sendable, Encodable {
         let asked = ownNames.first { $0.value == node }?.key ?? node
         let name = ownNames[asked] ?? asked
         events = events.compactMap { event in
-            let isAboutNode =
-                event.withCause.subject == name
-                || [.peerUp, .peerDown].contains(event.kind) && event.text.hasPrefix("\(name) ")
-            if isAboutNode { return event }
+            if event.subject == name { return event }
             var event = event
             event.nodes.removeAll { $0 != asked }
             return event.nodes.isEmpty ? nil : event

@@ -36,8 +36,7 @@ struct EventFilter: Sendable {
             }
         }
         var lines: [EventGroup] = []
-        for recorded in events {
-            let event = recorded.withCause
+        for event in events {
             if event.nodes.isEmpty { lines.append(EventGroup(event, at: nil)) }
             for node in event.nodes {
                 func isNear(_ kinds: [EventKind]) -> Bool {
@@ -51,11 +50,6 @@ struct EventFilter: Sendable {
                 }
                 if EventGroup.problemKinds.contains(event.kind), isNear(Self.statements[event.cause?.problem] ?? []) {
                     continue
-                }
-                if event.kind == .healed, recorded.cause == nil, let cause = event.cause, cause != .content {
-                    // Stored histories also have this while the partition lasts. It is true only from the affected node,
-                    // and only if that node has not just removed the broker.
-                    if cause != .lateHere || isNear(Self.removals) { continue }
                 }
                 if let line = line(for: event, at: node) { lines.append(line) }
             }
@@ -88,7 +82,7 @@ struct EventFilter: Sendable {
             hiddenGroups.remove(link)
             return nil
         // The broker has stayed in the routes, and its registration has its own line.
-        case (.learnedDropped, _) where event.text.hasSuffix("now registers with this node"): return nil
+        case (.learnedDropped, _) where event.parameters?["sentence"] == "learnedRegistered": return nil
         case (.held, _) where isStopped[link] == true: return nil
         default: return EventGroup(event, at: node)
         }
@@ -129,30 +123,4 @@ extension EventGroup {
 extension ClusterHistory.Event {
     /// `broker-a:0`, `broker-a`, or the subject of an event that is not about a broker.
     var member: String? { broker.map { name in id.map { "\(name):\($0)" } ?? name } ?? subject }
-
-    /// The event with `cause` and `subject`. Stored events may lack them; then they are read from the fixed texts.
-    var withCause: ClusterHistory.Event {
-        guard cause == nil, let label = member, kind == .diverged || kind == .healed else { return self }
-        func part(after start: String, before end: String) -> String? {
-            guard let first = text.firstRange(of: start), let last = text[first.upperBound...].firstRange(of: end)
-            else { return nil }
-            return String(text[first.upperBound..<last.lowerBound])
-        }
-        var event = self
-        if kind == .healed {
-            for name in [EventCause.lateHere, .lateThere, .missingHere, .missingThere, .content] {
-                guard let peer = part(after: ": \(name) with ", before: " is over after ") else { continue }
-                (event.cause, event.subject) = (name, peer)
-            }
-        } else if let peer = part(after: " has fallen silent at ", before: ", while this node") {
-            (event.cause, event.subject) = (.lateThere, peer)
-        } else if let end = text.firstRange(of: " lacks \(label)") {
-            (event.cause, event.subject) = (.missingThere, String(text[..<end.lowerBound]))
-        } else if text.contains(" has been silent here for ") {
-            event.cause = .lateHere
-        } else if text.contains(", which is not registered here") {
-            event.cause = .missingHere
-        }
-        return event
-    }
 }

@@ -88,11 +88,16 @@ package struct EventGrouper: Sendable {
             line.members.sort()
             if line.members.count > 1 { (line.subject, line.parameters) = (nil, nil) }
             if line.subject == nil || line.isAboutHeartbeats, let summary = line.summary { line.headline = summary }
-            if line.nodes.count > 1, line.headline.hasPrefix("this node ") {
-                line.headline = "each" + line.headline.dropFirst(4)
-            }
+            if line.nodes.count > 1 { line.headline = Self.saidOfEachNode(line.headline) }
             return line
         }
+    }
+
+    /// Adapts the grammar of a sentence about the recording node. It changes only words, and decides nothing.
+    private static func saidOfEachNode(_ sentence: String) -> String {
+        let subject = "this node "
+        return String(sentence.prefix(subject.count)).replacing(subject, with: "each node ")
+            + sentence.dropFirst(subject.count)
     }
 
     private static func merged(
