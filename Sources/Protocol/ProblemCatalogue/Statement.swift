@@ -80,10 +80,17 @@ extension [String] {
     /// The value of a list parameter: `a, b`. A long list has ten names and the number of the others: `a, ..., j, +5`.
     package var listed: String { (count <= 11 ? self : prefix(10) + ["+\(count - 10)"]).joined(separator: ", ") }
 
-    /// The same with three of `total` names, for a headline.
-    package func listed(of total: Int) -> String {
-        let shown = prefix(3)
+    /// The same with `limit` of `total` names, for a headline.
+    package func listed(of total: Int, naming limit: Int = 3) -> String {
+        let shown = prefix(limit)
         return (shown + (total > shown.count ? ["+\(total - shown.count)"] : [])).joined(separator: ", ")
+    }
+
+    /// The names in the value of a list parameter, and how many others it counts.
+    package static func unlisted(_ value: String) -> (names: [String], others: Int) {
+        let names = value.split(separator: ", ").map(String.init)
+        guard let last = names.last, last.first == "+", let others = Int(last) else { return (names, 0) }
+        return (names.dropLast(), others)
     }
 }
 

@@ -60,7 +60,9 @@ struct EventListing {
             json.member("headline", (needsNodes ? "\(line.nodes.joined(separator: ", ")): " : "") + line.headline)
             json.member("subject", line.subject)
             json.member("count", line.members.count)
-            json.member("members", Array(line.members.prefix(LineEncoder.memberLimit)))
+            let addresses = line.members.count > 1 ? line.addresses : nil
+            let members = line.members.prefix(LineEncoder.memberLimit)
+            json.member("members", members.map { name in addresses?[name].map { "\(name) (\($0))" } ?? name })
             json.member("parameters", encoding: line.parameters)
         }
     }

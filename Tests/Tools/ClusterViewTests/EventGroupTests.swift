@@ -1,4 +1,5 @@
 import NodeReport
+import ProblemCatalogue
 import Testing
 
 @testable import ClusterView
@@ -125,6 +126,59 @@ import Testing
         #expect(event.facts == facts)
         event.parameters = ["sentence": "other"]
         #expect(event.facts == event.parameters)
+    }
+
+    private func outage(
+        at node: Int, _ broker: String, _ topics: String, _ problem: Problem = .topicOutage, number: Int = 1,
+        ends: Bool = false
+    ) -> Recorded {
+        let statement = Statement(problem, broker, [.number: "\(number)", .topics: topics])
+        let event = NodeEvent(
+            wallMillis: 1_000, kind: ends ? .problemEnded : .problemBegan, broker: broker,
+            text: ends ? "over" : statement.sentence, cause: EventCause(.topicOutage), parameters: statement.parameters)
+        return (node, event)
+    }
+
+    @Test(arguments: [false, true]) func eachNodeKeepsItsOwnTopics(ends: Bool) {
+        let events = [(1, "Search"), (2, "Search"), (3, "Ledger")].map { outage(at: $0, "d", $1, ends: ends) }
+        #expect(
+            history(events).groups.map { "\($0.nodes.joined(separator: ",")) \($0.parameters?["topics"] ?? "")" }
+                == ["ns-1,ns-2 Search", "ns-3 Ledger"])
+    }
+
+    @Test func aLineOfSeveralGroupsKeepsTheirTopics() {
+        let events = [
+            outage(at: 1, "a", "A, B, C, +2", number: 5), outage(at: 1, "b", "D", .unreachableTopics),
+            outage(at: 1, "c", "E", .unregisteredTopics), outage(at: 1, "d", "F", .unregisteredTopics),
+        ]
+        #expect(
+            lines(events) == [
+                "1 ns-1 6 topics cannot be written (A, B, C, D and 2 more): 2 broker groups have no working master for them",
+                "1 ns-1 2 topics cannot be written (E and F): the masters of 2 broker groups run without them",
+            ])
+    }
+
+    private func located(_ recorded: Recorded, _ address: String) -> Recorded {
+        var recorded = recorded
+        recorded.event.parameters = ["address": address, "silentMillis": "\(recorded.node)"]
+        return recorded
+    }
+
+    @Test func addressesStayWithTheirNodesAndBrokers() {
+        let events =
+            [(1, "h:1"), (2, "h:1"), (3, "h:2")].map { located(event(1, at: $0, "expired"), $1) }
+            + [1, 2].map { located(event(2, at: $0, "expired", "b"), "h:3") }
+        #expect(
+            EventText(nodes: []) { _ in "T" }.lines(history(events).groups) == [
+                "T  ns-1,ns-2  2 brokers were removed: no heartbeat within the timeout (a:0 at h:1, b:0 at h:3)",
+                "T  ns-3  a expired at 3",
+            ])
+    }
+
+    @Test(arguments: [("h:1", "heartbeatsResumed"), ("h:2", "registered")])
+    func aReturnAtAnotherAddressIsARegistration(address: String, kind: String) {
+        let events = [located(event(183, at: 2, "expired"), "h:1"), located(event(900, at: 2, "registered"), address)]
+        #expect(history(cut("a", at: 100) + events).groups.last?.kind.rawValue == kind)
     }
 
     @Test func onlyBrokersWithTheSameNodesShareALine() {

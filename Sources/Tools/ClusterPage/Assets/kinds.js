@@ -24,7 +24,7 @@ const word = (template, parameters) => {
 };
 
 export const problem = (line) => {
-  // Stored events may have no parameters, and merged events have no `count` among them.
+  // Stored events may have no parameters, and then a merged line has no `count` among them.
   const count = line.subject === undefined && line.count > 1 && line.rank === undefined ? String(line.count) : undefined;
   const parameters = { ...line.parameters?.problem ? {} : { problem: line.kind, subject: line.subject }, count, ...line.parameters };
   const entry = language === "zh-CN" && Object.hasOwn(catalogue, parameters.problem) ? catalogue[parameters.problem] : {};

@@ -86,7 +86,7 @@ package struct ClusterHistory: Sendable, Encodable {
         nodeCount = told.count
         order = told.map(\.node)
         events = []
-        var latest: [String: Int] = [:]
+        var latest: [[String]: Int] = [:]
         // The latest start or stop of each node. Merging moves no event before it, and no start or stop before another one.
         var restarts: [String: Int] = [:]
         var all = told.enumerated().flatMap { place, one in one.events.map { (place, one.node, $0) } }
@@ -94,7 +94,10 @@ package struct ClusterHistory: Sendable, Encodable {
             all[index].2.text = withoutQuotedValues(all[index].2.text)
         }
         for (_, node, event) in all.sorted(by: { ($0.2.wallMillis, $0.0) < ($1.2.wallMillis, $1.0) }) {
-            let words = "\(event.kind) \(event.cause?.rawValue ?? "") \(event.subject ?? "") \(event.text)"
+            // The text of a problem's end does not name its topics, but its parameters do.
+            let words =
+                [event.kind.rawValue, event.cause?.rawValue ?? "", event.subject ?? "", event.text]
+                + namesInEvent(event.parameters)
             let isStartOrStop = EventGroup.startsAndStops.contains(event.kind)
             let earliest = (isStartOrStop ? restarts.values.max() : restarts[node]) ?? 0
             defer { if isStartOrStop { restarts[node] = latest[words] } }

@@ -17,6 +17,8 @@ struct EventFilter: Sendable {
     private var partitioned: Set<Link> = []
     /// The groups that a node reported as masterless only because it is partitioned from the master.
     private var hiddenGroups: Set<Link> = []
+    /// The address in the latest event about each link.
+    private var addresses: [Link: String] = [:]
 
     private static let removals: [EventKind] = [.expired, .connectionClosed, .unregistered]
     private static let permissionChanges: [EventKind] = [.writePermissionWiped, .writePermissionAdded]
@@ -60,6 +62,7 @@ struct EventFilter: Sendable {
     private mutating func line(for event: ClusterHistory.Event, at node: String) -> EventGroup? {
         guard event.broker != nil, let broker = event.member else { return EventGroup(event, at: node) }
         let link = Link(node: node, broker: broker)
+        let hasMoved = event.address.map { (addresses.updateValue($0, forKey: link) ?? $0) != $0 } ?? false
         switch (event.kind, event.cause ?? EventCause()) {
         case (.diverged, .lateHere), (.diverged, .missingHere), (.problemBegan, EventCause(.silentBroker)),
             (.heartbeatsStopped, _):
@@ -73,7 +76,9 @@ struct EventFilter: Sendable {
             return change(Link(node: event.subject ?? node, broker: broker), isStopped: false, event)
         case (.problemClosed, EventCause(.silentBroker)): return nil
         case (.registered, _) where isStopped[link] == true, (.released, _) where isStopped[link] != nil:
-            return change(link, isStopped: false, event)
+            let resumed = change(link, isStopped: false, event)
+            // Only the registration names the new address.
+            return hasMoved ? EventGroup(event, at: node) : resumed
         case (.problemBegan, EventCause(.masterless))
         where partitioned.contains(Link(node: node, broker: "\(broker):0")):
             hiddenGroups.insert(link)
@@ -117,10 +122,14 @@ extension EventGroup {
             wallMillis: event.wallMillis, lastWallMillis: event.wallMillis, kind: event.kind, cause: event.cause,
             phase: phase, nodes: node.map { [$0] } ?? [], subject: event.member, headline: event.text,
             members: event.member.map { [$0] } ?? [], parameters: event.parameters)
+        if let member = event.member, let address = event.address { addresses = [member: address] }
     }
 }
 
 extension ClusterHistory.Event {
     /// `broker-a:0`, `broker-a`, or the subject of an event that is not about a broker.
     var member: String? { broker.map { name in id.map { "\(name):\($0)" } ?? name } ?? subject }
+
+    /// The address or host of `member`.
+    fileprivate var address: String? { parameters?["address"] ?? parameters?["host"] }
 }

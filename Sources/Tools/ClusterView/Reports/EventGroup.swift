@@ -44,11 +44,16 @@ package struct EventGroup: Hashable, Sendable, Encodable {
     package var headline: String
     /// The list behind the line: everything that it is about, sorted. Empty if the line is about the nodes themselves.
     package var members: [String]
-    /// The names and numbers in `headline`; nil if it is about several members, and for stored events that lack them.
+    /// The names and numbers in `headline`. Nil for stored events that lack them, and for several members, unless they have a problem.
     package var parameters: [String: String]?
+    /// By member, the address or host that its event gives; nil if there is none.
+    package var addresses: [String: String]?
 }
 
 /// Merges events into lines: first the nodes that report the same about one member, then the members with the same nodes.
+///
+/// Nodes share a line only if their events have the same names in their parameters, so no node is credited with another's topic or
+/// address. A line of several members keeps all their topics and addresses.
 ///
 /// Merging never changes the order of what one node reports about one member. It moves no event before a start or stop of its node.
 /// Members share a line only if their nodes report nothing of another `Trend` in between. So one broker's stop is never listed before
@@ -73,20 +78,26 @@ package struct EventGrouper: Sendable {
             if EventGroup.startsAndStops.contains(line.kind) {
                 return [line.kind.rawValue, line.headline, "\(line.wallMillis)"]
             }
-            // Only the texts of kinds with a summary are known to differ in nothing but times and counts.
-            return [line.kind.rawValue, line.causeKey, line.subject ?? "", line.isSummarised ? "" : line.headline]
+            // Only the texts of kinds with a summary are known to differ in nothing but their parameters.
+            let isComparable = line.isSummarised && (line.parameters != nil || line.problem == nil)
+            return [line.kind.rawValue, line.causeKey, line.subject ?? "", isComparable ? "" : line.headline]
+                + namesInEvent(line.parameters)
         }
         for index in lines.indices {
             let nodes = lines[index].nodes
             lines[index].nodes = order.filter(nodes.contains) + nodes.filter { !order.contains($0) }
         }
         lines = Self.merged(lines, within: Self.window, crossesTrends: false) { line in
-            line.isSummarised ? [line.kind.rawValue, line.causeKey] + line.nodes : nil
+            guard line.isSummarised else { return nil }
+            let common = line.problem.map {
+                [$0.family.rawValue] + EventGroup.sharedNames.map { line.value(of: $0) ?? "" }
+            }
+            return [line.kind.rawValue, line.causeKey] + (common ?? []) + line.nodes
         }
         return lines.map { line in
             var line = line
             line.members.sort()
-            if line.members.count > 1 { (line.subject, line.parameters) = (nil, nil) }
+            if line.members.count > 1 { (line.subject, line.parameters) = (nil, line.problemOfAll?.parameters) }
             if line.subject == nil || line.isAboutHeartbeats, let summary = line.summary { line.headline = summary }
             if line.nodes.count > 1 { line.headline = Self.saidOfEachNode(line.headline) }
             return line
@@ -136,6 +147,15 @@ package struct EventGrouper: Sendable {
     }
 }
 
+/// What an event says about whom, without the durations and counts in which the nodes' reports of one change differ.
+func namesInEvent(_ parameters: [String: String]?) -> [String] {
+    guard let parameters else { return [] }
+    let names =
+        parameters["problem"] == nil
+        ? ["address", "origin", "peer"] : parameters.keys.filter { $0 != Statement.Parameter.seconds.rawValue }.sorted()
+    return names.compactMap { name in parameters[name].map { "\(name)=\($0)" } }
+}
+
 extension EventGroup {
     static let startsAndStops: [EventKind] = [.started, .stopped, .crashed, .nodeUp, .nodeDown]
     static let problemKinds: [EventKind] = [.problemBegan, .problemEnded, .problemClosed]
@@ -163,7 +183,15 @@ extension EventGroup {
         lastWallMillis = max(lastWallMillis, other.lastWallMillis)
         if other.cause != cause { cause = nil }
         nodes += other.nodes.filter { !nodes.contains($0) }
-        if other.subject != subject { members += other.members }
+        guard other.subject != subject else { return }
+        members += other.members
+        if let more = other.addresses { addresses = (addresses ?? [:]).merging(more) { own, _ in own } }
+        guard problem != nil, let theirs = other.value(of: .topics) else { return }
+        let (own, added) = ([String].unlisted(value(of: .topics) ?? ""), [String].unlisted(theirs))
+        let names = Set(own.names + added.names).sorted()
+        let count = names.count + own.others + added.others
+        parameters?[Statement.Parameter.topics.rawValue] = names.listed(of: count, naming: names.count)
+        parameters?[Statement.Parameter.number.rawValue] = "\(count)"
     }
 
     /// The headline for all members; nil if events of this kind are not merged.
@@ -195,9 +223,30 @@ extension EventGroup {
         }
     }
 
+    /// The parameters that members must have in common to share the line of a problem.
+    fileprivate static let sharedNames: [Statement.Parameter] = [.nodes, .brokers]
+
+    fileprivate func value(of name: Statement.Parameter) -> String? { parameters?[name.rawValue] }
+
+    /// Nil unless the line is about a problem of a kind that several members can share.
+    fileprivate var problem: Problem? {
+        guard Self.problemKinds.contains(kind), let general = cause?.problem, general.several != nil else { return nil }
+        return parameters?["problem"].flatMap(Problem.init) ?? general
+    }
+
+    /// Whether `members` are topics.
+    var isAboutTopics: Bool { [.missingTopic, .orderedTopic, .unreadQueues].contains(problem?.kind) }
+
+    fileprivate var problemOfAll: Statement? {
+        guard let problem else { return nil }
+        var statement = Statement(problem, nil, [.count: "\(members.count)"])
+        for name in Self.sharedNames + [.topics, .number] { statement.values[name] = value(of: name) }
+        if statement.values[.topics] == nil || statement.values[.number] == "1" { statement.values[.number] = nil }
+        return statement
+    }
+
     private var problemSummary: String? {
-        guard let problem = cause?.problem, problem.several != nil else { return nil }
-        let headline = Statement(problem, nil, [.count: "\(members.count)"]).sentence
+        guard let headline = problemOfAll?.sentence else { return nil }
         return switch kind {
         case .problemBegan: headline
         case .problemEnded: "resolved: \(headline)"

@@ -14,11 +14,15 @@ package struct EventText {
         self.time = time
     }
 
-    /// One line per group. If a group has several members, the first of them follow in parentheses.
+    /// One line per group. If a group has several members, they follow in parentheses: all topics, or the first brokers.
     package func lines(_ groups: [EventGroup]) -> [String] {
         groups.map { group in
-            let more = group.members.count - 3
-            let list = group.members.prefix(3).joined(separator: ", ") + (more > 0 ? " and \(more) more" : "")
+            let limit = group.isAboutTopics ? group.members.count : 3
+            let more = group.members.count - limit
+            let names = group.members.prefix(limit).map { name in
+                group.addresses?[name].map { "\(name) at \($0)" } ?? name
+            }
+            let list = names.joined(separator: ", ") + (more > 0 ? " and \(more) more" : "")
             let members = group.members.count > 1 ? " (\(list))" : ""
             let cause = group.cause == .partition ? ": silent here, but not at other nodes" : ""
             return line(group.wallMillis, group.nodes, group.headline + members + cause)
