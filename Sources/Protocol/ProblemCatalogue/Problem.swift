@@ -271,8 +271,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "if the broker belongs to this cluster, give it the TLS or the account that it lacks, or change the nodes' rule or limit and reload or restart them; otherwise stop it[. This setting allows it: {setting}]",
                     "如果该 Broker 属于本集群，请为其配置所缺的 TLS 或账号，或修改各节点的规则或限制，然后重新加载或重启；否则请将其停止。[以下设置可允许其注册：{setting}]"),
                 several: Text(
-                    "the registrations of {count} brokers are refused[, the first because {detail}]",
-                    "{count} 个 Broker 的注册被拒绝[，第一个的原因：{detail}]"),
+                    "the registrations of {count} brokers are refused[ by {nodes*}][, the first because {detail}]",
+                    "{count} 个 Broker 的注册被[ {nodes*} ]拒绝[，第一个的原因：{detail}]"),
                 adviceForSeveral: Text(
                     "if they belong to this cluster, give them the TLS or the account that they lack, or change the nodes' rule or limit and reload or restart the nodes; otherwise stop them[. This setting allows them: {setting}]",
                     "如果它们属于本集群，请为其配置所缺的 TLS 或账号，或修改各节点的规则或限制，然后重新加载或重启；否则请将其停止。[以下设置可允许其注册：{setting}]"))
@@ -483,8 +483,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "check the master's process and network; the drain ends with its first answer",
                     "请检查 Master 的进程和网络。Master 一旦响应，摘流会自动解除。"),
                 several: Text(
-                    "{count} broker groups are drained automatically: their masters do not answer",
-                    "{count} 个 Broker 组的 Master 无响应，已自动摘流"))
+                    "{count} broker groups are drained automatically[ at {nodes*} only]: their masters do not answer",
+                    "{count} 个 Broker 组的 Master 无响应，已自动摘流[（仅在 {nodes*} 上）]"))
         case .missedElection:
             Entry(
                 kind: .duplicateID, level: .critical, alert: "HearsayDivergence",
@@ -914,7 +914,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 advice: Text(
                     "after the maintenance, run hearsay undrain[ {argument}]",
                     "维护结束后，请运行 hearsay undrain[ {argument}] 恢复写入。"),
-                several: Text("{count} broker groups are drained", "{count} 个 Broker 组已摘流"))
+                several: Text(
+                    "{count} broker groups are drained[ at {nodes*} only]", "{count} 个 Broker 组已摘流[（仅在 {nodes*} 上）]"))
         case .wiped:
             Entry(
                 level: .notice,
@@ -924,7 +925,9 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 advice: Text(
                     "use hearsay drain to keep it read-only; to restore the permission, run hearsay admin perm "
                         + "add[ {argument}]", "如需保持只读，请改用 hearsay drain。运行 hearsay admin perm add[ {argument}] 可恢复写权限。"),
-                several: Text("the write permission of {count} broker groups is wiped", "{count} 个 Broker 组的写权限已被清除"),
+                several: Text(
+                    "the write permission of {count} broker groups is wiped[ at {nodes*} only]",
+                    "{count} 个 Broker 组的写权限已被清除[（仅在 {nodes*} 上）]"),
                 adviceForSeveral: Text(
                     "to restore it, run hearsay admin perm add for each", "对每个组运行 hearsay admin perm add 可恢复写权限。"))
         case .missingTopic:

@@ -102,7 +102,7 @@ const routeParts = (answers) => {
   const groups = new Map();
   for (const { node, ...answer } of answers) {
     // Nodes record one removal at slightly different times.
-    const key = JSON.stringify({ ...answer, cause: answer.queues ? answer.cause?.obstacles.map(({ broker, kind }) => [broker, kind]).join() || undefined : [answer.cause?.state, answer.cause?.broker] });
+    const key = JSON.stringify({ ...answer, scopes: answer.cause?.notWritableIn ?? [], cause: answer.queues ? answer.cause?.obstacles.map(({ broker, kind }) => [broker, kind]).join() || undefined : [answer.cause?.state, answer.cause?.broker] });
     if (!groups.has(key)) groups.set(key, { answer, nodes: [] });
     groups.get(key).nodes.push(node);
   }

@@ -7,6 +7,14 @@ package struct BrokenPart: Hashable, Sendable {
     var names: [String]
     /// The state in words; nil if it is undecided.
     package var statement: Statement?
+    /// Set for a broker that no node lists any more, and that therefore is in no table.
+    var lastAddress: LastAddress?
+
+    /// Where a broker was before it left.
+    struct LastAddress: Hashable, Sendable, Encodable {
+        var broker: String
+        var address: String
+    }
 
     static let undecided = BrokenPart(.undecided, [], nil)
 

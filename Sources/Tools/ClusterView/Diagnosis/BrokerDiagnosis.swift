@@ -37,11 +37,14 @@ struct BrokerDiagnosis: Sendable {
         listedAt = rule.sightings.filter { !$0.isRemoved }.map(\.node)
         if state == .running { return }
         failure = failure(rule)
+        let lastAddress =
+            listedAt.isEmpty ? rule.address.map { BrokenPart.LastAddress(broker: "\(rule.key)", address: $0) } : nil
         if !isHolder, !hasWitness, failure != nil {
             // Its id is another broker's now, so the words must name its address.
             failure?.statement.problem = .replacedMaster
             failure?.statement.values[.address] = rule.address
             brokenPart = failure.map { BrokenPart(state, ["broker \(key) \(rule.address ?? "")"], $0.statement) }
+            brokenPart?.lastAddress = lastAddress
             return
         }
         if isHolder, key.id == 0, !state.isAlive, state != .undecided, hasOnlySlaves() {
@@ -50,6 +53,7 @@ struct BrokerDiagnosis: Sendable {
         let noun = state == .contested ? "name" : state == .portSilent ? "port" : "broker"
         brokenPart =
             state == .undecided ? .undecided : statement(rule).map { BrokenPart(state, ["\(noun) \(key)"], $0) }
+        if !state.isAlive, state != .undecided { brokenPart?.lastAddress = lastAddress }
     }
 
     /// The nodes whose link has this state, sorted.

@@ -24,6 +24,9 @@ package struct ClusterCause: Hashable, Sendable, Encodable {
         quotesSymptom = stating.count == 1
         line = quotesSymptom ? stating[0] : Self.line(for: broken, like: symptoms[0])
         remedy = line.statement
+        line.lastAddresses = Set(broken.compactMap(\.lastAddress)).sorted {
+            ($0.broker, $0.address) < ($1.broker, $1.address)
+        }
         line.effects = symptoms.filter { ($0.statement?.problem).map(first.isRepeated) != true }
         line.isDifference = symptoms.allSatisfy(\.isDifference)
         line.sinceMillis = line.sinceMillis ?? symptoms.compactMap(\.sinceMillis).max()
@@ -60,7 +63,9 @@ package struct ClusterCause: Hashable, Sendable, Encodable {
         line.effects.first { $0.level == .critical && $0.rank == line.rank }?.headline ?? line.headline
     }
 
-    private enum CodingKeys: CodingKey { case state, parts, level, headline, advice, sinceMillis, effects }
+    private enum CodingKeys: CodingKey {
+        case state, parts, level, headline, advice, sinceMillis, effects, lastAddresses
+    }
 
     package func encode(to encoder: any Encoder) throws {
         var members = encoder.container(keyedBy: CodingKeys.self)
@@ -71,6 +76,7 @@ package struct ClusterCause: Hashable, Sendable, Encodable {
         try members.encode(line.advice, forKey: .advice)
         try members.encodeIfPresent(line.sinceMillis, forKey: .sinceMillis)
         try members.encode(line.effects, forKey: .effects)
+        if !line.lastAddresses.isEmpty { try members.encode(line.lastAddresses, forKey: .lastAddresses) }
     }
 }
 

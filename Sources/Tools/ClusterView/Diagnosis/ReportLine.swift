@@ -16,6 +16,8 @@ package struct ReportLine: Hashable, Sendable, Encodable {
     package var rank: Int
     /// The members that the headline does not name.
     var unnamed: [String] = []
+    /// Those of a cause's brokers that no node lists any more, sorted.
+    var lastAddresses: [BrokenPart.LastAddress] = []
     var isDifference = false
     /// Empty unless it is a cause.
     package var effects: [ReportLine] = []

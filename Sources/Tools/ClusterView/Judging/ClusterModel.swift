@@ -119,6 +119,15 @@ package struct ClusterModel: Sendable {
             leftOut)
     }
 
+    /// How many of `unaskedPeers` were surely not asked. Apache's NameServer reports no name, so it may be one of them.
+    var unaskedCount: Int {
+        let sizes = nodes.compactMap(\.gossip).filter { !$0.peers.isEmpty }.map {
+            max($0.nodeList.count, 1 + $0.peers.count)
+        }
+        guard let size = sizes.max(), nodes.contains(where: { $0.status == nil }) else { return unaskedPeers.count }
+        return min(unaskedPeers.count, max(0, size - nodes.count))
+    }
+
     /// Whether every node answers and none differs.
     var isHealthy: Bool { nodes.allSatisfy { [opponents] in $0.reading.isUp && opponents[$0.name] ?? [] == [] } }
 

@@ -44,8 +44,7 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
     package static func all(_ findings: [ClusterFinding]) -> [ProblemGroup] {
         grouped(findings) { finding -> Key? in
             if finding.problem.several == nil { return nil }
-            let nodes =
-                [.cutOffTopics, .unansweringMaster].contains(finding.problem) ? finding.statement.values[.nodes] : nil
+            let nodes = finding.problem.namesNodesOfSeveral ? finding.statement.values[.nodes] : nil
             return Key(
                 family: finding.problem.family, level: finding.level, nodes: nodes, cause: finding.blamed?.causeKey)
         }.map(ProblemGroup.init)
@@ -65,7 +64,7 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
             first.problem == .noLink
             ? linkStatement(findings.compactMap(\.members))
             : Statement(first.problem, nil, [.count: "\(findings.count)"])
-        if [.missingTopic, .cutOffTopics, .unansweringMaster].contains(first.problem) {
+        if first.problem.namesNodesOfSeveral {
             statement.values[.nodes] = first.statement.values[.nodes]
         }
         if first.kind == .refusedBroker {
@@ -75,10 +74,18 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
         if first.statement.values[.topics] != nil {
             let topics = Set(findings.flatMap { $0.members ?? [] }).sorted()
             let unnamed = findings.map(\.unnamedMembers).reduce(0, +)
-            statement.values[.topics] = topics.listed(of: topics.count + unnamed)
+            statement.values[.topics] = topics.listed(of: topics.count + unnamed, naming: 10)
             if topics.count > 1 { statement.values[.number] = "\(topics.count + unnamed)" }
         }
         (headline, advice) = (statement.sentence, statement.advice)
+    }
+}
+
+extension Problem {
+    /// Whether a line of several findings names their nodes, which must then be the same. Pairs of nodes have `linkStatement`.
+    fileprivate var namesNodesOfSeveral: Bool {
+        [.missingTopic, .cutOffTopics, .unansweringMaster, .drained, .autoDrained, .wiped, .refusedBroker].contains(
+            self)
     }
 }
 

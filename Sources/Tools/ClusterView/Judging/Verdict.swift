@@ -25,7 +25,7 @@ package struct Verdict: Sendable {
         level = isBlind ? .critical : (lines.map(\.0) + causes.map { _ in .warning }).max()
 
         let state = model.nodes.count == 1 ? "1 node is up" : "\(model.nodes.count) nodes are up and agree"
-        let rest = model.unaskedPeers.isEmpty ? "" : " (\(counted(model.unaskedPeers.count, "peer")) not asked)"
+        let rest = model.unaskedCount == 0 ? "" : " (\(counted(model.unaskedCount, "peer")) not asked)"
         let notices = lines.isEmpty ? "" : ", \(counted(lines.count, "notice"))"
         summary = "OK: \(state)\(rest); \(counted(model.brokers.count, "broker"))\(notices)"
     }

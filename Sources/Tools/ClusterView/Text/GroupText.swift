@@ -51,7 +51,10 @@ struct GroupText {
         func list(_ line: ReportLine) -> [String] {
             line.unnamed.isEmpty ? [] : ["affected: \(enumeration(shortened(line.unnamed)))"]
         }
-        return list(line) + line.effects.flatMap { ["effect: \(headline($0))"] + list($0) }
+        let addresses = line.lastAddresses.map { "\($0.broker) at \($0.address)" }
+        let seen =
+            addresses.isEmpty ? [] : ["last seen: \(enumeration(limit == .max ? addresses : shortened(addresses)))"]
+        return list(line) + seen + line.effects.flatMap { ["effect: \(headline($0))"] + list($0) }
             + (line.advice.isEmpty ? [] : ["to do: \(line.advice)"])
     }
 }

@@ -15,11 +15,19 @@ enum ProbeWords {
         }
     }
 
-    /// One line for each reason why brokers are not probed, with the first of those brokers.
+    /// One line for each reason why brokers are not probed, with the first of those brokers. It names the nodes if another node
+    /// has no such reason.
     static func lines(_ model: ClusterModel) -> [String] {
-        var brokers: [String: Set<ReplicaKey>] = [:]
-        for (key, probe) in model.nodes.flatMap(\.reading.probes) {
-            if let obstacle = obstacle(probe) { brokers[obstacle, default: []].insert(key) }
+        let reports = model.nodes.flatMap { node in
+            node.reading.probes.map { (node: node.name, key: $0.key, obstacle: obstacle($0.value)) }
+        }
+        var brokers: [String: [ReplicaKey]] = [:]
+        for (key, all) in Dictionary(grouping: reports, by: \.key) {
+            for obstacle in Set(all.compactMap(\.obstacle)) {
+                let nodes = all.filter { $0.obstacle == obstacle }.map(\.node)
+                let place = nodes.count < all.count ? "at \(enumeration(nodes)): " : ""
+                brokers[place + obstacle, default: []].append(key)
+            }
         }
         return brokers.sorted { $0.key < $1.key }.map { obstacle, keys in
             let names = keys.sorted().prefix(namesShown).map { printable("\($0)") }.joined(separator: ", ")
