@@ -35,7 +35,13 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         #expect(found[0].text == "ns-1 has it, ns-2 lacks it")
         // Both count as many topics: the node that heard a registration without this one is right.
         #expect(found[0].advice.contains(/has registered at ns-2 without it.*on purpose, delete the queues/))
-        #expect(found[0].advice.contains(/cannot be undone: hearsay admin topic delete T --broker b -n '\S+;\S+'/))
+        #expect(found[0].advice.contains(/cannot be undone: hearsay admin topic delete T --broker b -n '\S+;\S+'$/))
+    }
+
+    @Test(arguments: [nil, ["b"]] as [[String]?]) func closedQueuesGetAdviceOnce(groups: [String]?) {
+        let causes = ["ns-1", "ns-2"].map { TopicCause(node: $0, cause: .writable, text: "", closedGroups: groups) }
+        let commands = causes.advice(topic: "T").map { $0.split(separator: ": ").last }
+        #expect(commands == (groups == nil ? [] : ["hearsay admin topic delete T --broker b"]))
     }
 
     /// The advice must not delete the whole topic.

@@ -62,7 +62,11 @@ struct ExplainCommand: ParsableCommand {
         try checkTopic(broker)
         let target = try ClusterTarget(nodes, timeout: timeout)
         let (causes, nodes) = (try target.causes(ofTopic: broker), target.nodes.map(\.name))
-        if json { printJSON(causes) } else { for line in causes.lines { printLine(line) } }
+        if json {
+            printJSON(causes)
+        } else {
+            for line in causes.lines + causes.advice(topic: broker) { printLine(line) }
+        }
         for node in nodes where !causes.contains(where: { $0.node == node }) {
             printError("hearsay: \(node) does not answer, or cannot explain topics")
         }

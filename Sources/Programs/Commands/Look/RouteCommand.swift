@@ -51,6 +51,7 @@ struct RouteCommand: ParsableCommand {
         for line in (printer.causes ?? hindered).lines where !json {
             if hasRoute { printLine("at \(line)") } else { printError("hearsay: at \(line)") }
         }
+        for line in causes.advice(topic: topic) where !json { printLine(line) }
         if status != 0 { throw ExitCode(status) }
         if nodes.allNodes { try target.checkCoverage() }
     }

@@ -85,8 +85,8 @@ struct TopicWords {
     private func adviceForLacked(_ lacking: Side, _ it: String, _ holders: [String]) -> String {
         if let node = lacking.nodes.first(where: hasHeardWholeRegistration) {
             return
-                "\(broker) has registered at \(node.name) without \(it). If \(broker) needs \(it), create \(it) there again; "
-                + "if that is on purpose, \(repair(holders)). deleteTopicWithBrokerRegistration=true prevents this"
+                "\(broker) has registered at \(node.name) without \(it). If \(broker) needs \(it), create \(it) there again. "
+                + "The setting deleteTopicWithBrokerRegistration=true prevents this difference. If \(broker) has dropped \(it) on purpose, \(repair(holders))"
         }
         return
             "check the broker (its topics.json, or mqadmin topicList): if \(broker) has \(it), its next registration "

@@ -56,6 +56,8 @@ package struct TopicCause: Encodable, Hashable, Sendable {
     var notWritableIn: [TopicState.Scope]?
     /// The groups that take no sends; nil if the node reports none.
     package var obstacles: [GroupObstacle]?
+    /// See `TopicState.closedGroups`.
+    var closedGroups: [String]?
 
     /// The causes at all nodes that tell one.
     ///
@@ -92,7 +94,7 @@ package struct TopicCause: Encodable, Hashable, Sendable {
             if let diagnosis { text += corrections(of: state, at: answer.node, diagnosis).map { "; \($0)" }.joined() }
             return TopicCause(
                 node: answer.node, cause: state.state, text: text, notWritableIn: state.notWritableIn,
-                obstacles: state.obstacleKinds == [] ? nil : state.obstacleKinds)
+                obstacles: state.obstacleKinds == [] ? nil : state.obstacleKinds, closedGroups: state.closedGroups)
         }
     }
 
@@ -152,5 +154,15 @@ extension [TopicCause] {
     package var lines: [String] {
         ClusterComparison.sides(self) { $0.text }.map { "\(enumeration($0.members.map(\.node))): \($0.value)" }
             .map(printable)
+    }
+
+    /// For people: what to do about the read-only queues that their masters no longer have. Each line ends with its command.
+    package func advice(topic: String) -> [String] {
+        Set(flatMap { $0.closedGroups ?? [] }).sorted().map { group in
+            printable(
+                "to do: if \(group) has lost its store, \(ShellCommand("hearsay doctor", [topic])) prints the repair. If the topic was removed there on purpose, "
+                    + "delete its queues from the routes. That cannot be undone, and nothing then warns of a lost store: "
+                    + "\(ShellCommand.deletingQueues(of: [topic], at: group))")
+        }
     }
 }
