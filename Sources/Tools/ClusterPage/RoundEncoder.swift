@@ -277,6 +277,8 @@ struct RoundEncoder: Sendable {
                 json.member("sendsFail", unlessEmpty: polled.groupsWithFailingSends)
                 json.member("otherSources", unlessEmpty: Array((status.otherSources ?? []).prefix(3)))
                 if let views = status.views { json.member("views", views.map(\.name)) }
+            } else {
+                json.member("sendsFail", unlessEmpty: polled.groupsWithFailingSends)
             }
             json.member("differs", isSound ? [] : node.differsFrom ?? [])
             json.member("peers", node.peers) { json, peer in

@@ -194,7 +194,11 @@ package struct ClusterModel: Sendable {
 
     /// Call it when the readings and the differences are up to date.
     mutating func judge(_ diagnosis: Diagnosis) {
-        for index in nodes.indices { nodes[index].judgeSends(diagnosis) }
+        let failing = FailingSends(nodes.map(\.reading), diagnosis)
+        for (index, node) in nodes.enumerated() {
+            nodes[index].obstacles = node.reading.obstacles.filter { !diagnosis.refutes($0, at: node.name) }
+            nodes[index].groupsWithFailingSends = failing.groups(at: node.reading)
+        }
         findings = ClusterJudgement(self, diagnosis).findings
     }
 
