@@ -8,7 +8,7 @@ import TerminalText
 
 /// What follows from all that is known of a cluster. A pure function of the model.
 struct ClusterJudgement {
-    private let model: ClusterModel
+    let model: ClusterModel
     let readings: [NodeReading]
     let diagnosis: Diagnosis
     let reports: [FindingReport]

@@ -47,7 +47,7 @@ struct FailingSends {
         }
         let outages = whole.map { ($0, $0.topics) } + partial.map { ($0, []) }
         let ports = node.obstacles.filter { $0.obstacle == .masterFailed && !diagnosis.refutes($0, at: node.name) }
-        return outages.filter { !diagnosis.refutes($0.0, at: node.name) }.map { outage, lastOf in
+        return outages.filter { !diagnosis.refutes($0.0.finding, at: node.name) }.map { outage, lastOf in
             Failure(
                 reading: node, group: outage.broker,
                 lacksTopics: [.droppedTopics, .unregisteredTopics].contains(outage.problem.problem), lastOf: lastOf)
@@ -62,7 +62,8 @@ struct FailingSends {
             if failure.lacksTopics {
                 // With other queues than the reporting node, it may not list the lost topics there.
                 let isClosed = report?.partialOutages?.contains { $0.broker == group && $0.isClosed == true } == true
-                return failure.lastOf.isEmpty && (isClosed || node.hasOtherQueues(of: group, than: failure.reading))
+                let digests = Set([node, failure.reading].compactMap { $0.digest(of: group) })
+                return failure.lastOf.isEmpty && (isClosed || digests.count > 1)
             }
             let failed = failure.reading.status?.brokers.filter { $0.name == group && $0.id == 0 }.map(\.address) ?? []
             let isAnotherMaster = !failed.isEmpty && !failed.contains(address)
@@ -81,13 +82,10 @@ struct FailingSends {
 
 extension NodeReading {
     /// By group, the address of each master in its tables.
-    fileprivate var masters: [String: String] {
+    var masters: [String: String] {
         Dictionary(replicas.filter { $0.key.id == 0 }.map { ($0.key.name, $0.value.address) }) { first, _ in first }
     }
 
-    /// False if either node does not report its queues.
-    func hasOtherQueues(of group: String, than other: NodeReading) -> Bool {
-        let digests = [self, other].compactMap { $0.status?.topics?.digests.first { $0.broker == group }?.digest }
-        return Set(digests).count == 2
-    }
+    /// The hash of a group's queues; nil if the node does not report it.
+    func digest(of group: String) -> Int64? { status?.topics?.digests.first { $0.broker == group }?.digest }
 }

@@ -49,7 +49,11 @@ extension ClusterJudgement {
             !$0.finding.problem.isSymptom && ![.topicOutage, .droppedTopics].contains($0.finding.problem.kind)
         }
         let answering = readings.count { $0.status != nil }
-        return grouped(plain) { [$0.finding.problem.rawValue, $0.finding.subject] }.flatMap { reports in
+        // A line has one host and one reason, so nodes that give different ones keep their own lines.
+        let alike = grouped(plain) { report -> [String?]? in
+            [report.finding.problem.rawValue] + [.subject, .host, .detail].map { report.finding.head.values[$0] }
+        }
+        return alike.flatMap { reports in
             var (finding, nodes) = (reports.map(\.finding).merged, reports.map(\.node))
             if finding.problem == .orderedTopic { return brokenOrders(finding, reports) }
             if nodes.count < answering, finding.noun == nil { finding.head.values[.nodes] = nodes.listed }

@@ -66,7 +66,7 @@ extension ClusterJudgement {
         // Deletion is no advice for a topic that other nodes may still serve.
         let isGone = problem == .unregisteredTopics || group.isEmpty
         let unrouted = isGone ? outage.unrouted : nil
-        outage.head.values[.nodes] = namesNodes ? reports.map(\.node).listed : nil
+        outage.head.values[.nodes] = namesNodes ? affectedNodes(reports, problem).listed : nil
         outage.head.values[.argument] = unrouted.map { commandArgument($0) }
         if problem == .unregisteredTopics {
             let repair = storeRepair(for: outage, spreads: false)
@@ -80,6 +80,30 @@ extension ClusterJudgement {
                 ? .store(of: broker, finding.statement) : .undecided
         }
         return finding
+    }
+
+    /// The nodes of the reports, and those that have the same fault but no client that asks for the topics.
+    private func affectedNodes(_ reports: [Report], _ problem: Problem) -> [String] {
+        let (first, broker) = (reports[0], reports[0].finding.subject)
+        let reporter = readings.first { $0.name == first.node }
+        func isAlike(_ node: ClusterModel.Node) -> Bool {
+            guard !first.isHarmless, let topics = node.status?.topics, let reporter,
+                topics.outages?.contains(where: { $0.broker == broker }) != true,
+                diagnosis.brokenPart(from: broker, to: [node.name])?.causeKey == first.blamed?.causeKey
+            else { return false }
+            if node.groupsWithFailingSends.contains(broker) { return true }
+            switch problem {
+            case .unregisteredTopics:
+                return node.reading.digest(of: broker).map { $0 == reporter.digest(of: broker) } == true
+            case .topicOutage, .cutOffTopics:
+                let masters = node.reading.masters
+                return !broker.isEmpty && masters[broker] == nil
+                    && Set(masters.keys).isSubset(of: reporter.masters.keys)
+            default: return false
+            }
+        }
+        let reporting = Set(reports.map(\.node))
+        return model.nodes.filter { reporting.contains($0.name) || isAlike($0) }.map(\.name)
     }
 
     /// One finding for each master to which routes lead topics that it no longer has. Other findings report a master that has failed.
@@ -145,24 +169,5 @@ extension ClusterModel {
             (broken.flatMap { $0.members ?? [] } + partial + missing).map { TopicReport.key($0.utf8) })
         let count = reports.map(\.inUseCount).reduce(named.union(inUse).count, max)
         return (count, max(0, count - named.count - broken.map(\.unnamedMembers).reduce(0, +)))
-    }
-}
-
-extension ClusterModel.Node {
-    /// Sets `obstacles` and `groupsWithFailingSends`.
-    mutating func judgeSends(_ diagnosis: Diagnosis) {
-        obstacles = reading.obstacles.filter { !diagnosis.refutes($0, at: name) }
-        let routed = (status?.topics?.outages ?? []).filter {
-            $0.problem.problem == .unreachableTopics || $0.problem.problem == .unregisteredTopics && $0.unrouted == nil
-        }
-        let outages = (routed + (status?.topics?.partialOutages ?? [])).filter {
-            !diagnosis.refutes($0.finding, at: name)
-        }
-        let failed = obstacles.filter { $0.obstacle == .masterFailed }
-        // A drained group gets no sends for the topics that it has lost. Nodes of 0.10.0 do not report `isClosed`.
-        let failing = outages.filter {
-            $0.problem.problem != .droppedTopics || $0.isClosed != true && status?.drain(of: $0.broker) == nil
-        }
-        groupsWithFailingSends = Set(failing.map(\.broker) + failed.map(\.broker)).sorted()
     }
 }
