@@ -1017,8 +1017,8 @@ extension Problem.Text {
         Self(
             english
                 + "[. If a topic was removed there on purpose, delete its queues from the routes. That cannot be undone, "
-                + "and nothing then warns of a lost store: {deletion}]",
-            chinese + "[如果某个 Topic 是有意从该 Master 移除的，请从路由中删除这些队列。此操作无法撤销，之后也不再有存储丢失的警告：{deletion}。]")
+                + "and nothing then warns of a lost store: {deletion} (once for each topic)]",
+            chinese + "[如果某个 Topic 是有意从该 Master 移除的，请从路由中删除这些队列。此操作无法撤销，之后也不再有存储丢失的警告：{deletion} （每个 Topic 运行一次）。]")
     }
 
     /// `argument` is set only for a topic without a route.
