@@ -296,7 +296,10 @@ import Testing
         #expect(members("findings") == common.union(["severity", "text", "cluster"]))
         #expect(members("problemGroups") == common.union(["severity", "headline", "cluster"]))
         #expect(members("differenceGroups") == common.union(["cause", "here", "there", "headline"]))
-        #expect(members("causes") == ["state", "parts", "level", "headline", "advice", "sinceMillis", "effects"])
+        #expect(
+            members("causes") == [
+                "state", "parts", "level", "headline", "advice", "sinceMillis", "effects", "lastAddresses",
+            ])
         #expect(lists["findings"]?[0]["advice"]?.text == lists["causes"]?[0]["advice"]?.text)
     }
 
