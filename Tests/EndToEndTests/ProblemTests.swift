@@ -40,7 +40,7 @@ import Testing
         let status = try run("status")
         let problem =
             isActing ? "broker-a:0 disappeared without" : "broker group broker-a has no master: broker-a:0 disappeared"
-        #expect(status.status == .exit(0) && status.text.contains("\nWARNINGS\n  \(problem)"), "\(status)")
+        #expect(status.status == .exit(0) && status.text.hasPrefix("WARNINGS\n  \(problem)"), "\(status)")
         // The crash of the master is the cause, and the slave that acts for it is an effect.
         #expect(status.text.contains("\n    effect: a slave acts as master in broker group broker-a") == isActing)
         #expect(status.text.split(separator: "\n").allSatisfy { $0.count <= 80 }, "\(status)")

@@ -156,8 +156,9 @@ import Testing
         let acting = ClusterStatus(cluster: "c", [Self.node(1, [Self.slave], Self.without("acting"))])
         #expect(acting.strictExitStatus == 0)
         #expect(ClusterStatus(cluster: "c", [silent(1)]).strictExitStatus == 2)
+        let lines = status.lines(colour: false)
         #expect(
-            status.lines(colour: false).suffix(5) == [
+            Array(lines.prefix(4) + lines.suffix(1)) == [
                 "WARNINGS", "  broker group a has no master, so producers cannot send to it",
                 "    to do: check on its host whether a:0 runs. If it does, check its namesrvAddr and its network; if not, start it or "
                     + "promote a slave. If the group is meant to be read-only, set brokerPermission=4 in its broker.conf",

@@ -30,6 +30,11 @@ import Testing
             ])
         #expect(
             status.lines(colour: false) == [
+                "DIVERGENCE", "  ns-2 is isolated: no peer answers it, and it receives no heartbeats",
+                "    effect: ns-2 receives no heartbeats from a:0",
+                "    to do: check the network of ns-2 and its log, and keep clients away from it",
+                "", "WARNINGS", "  ns-5 does not answer: no answer in time",
+                "    to do: start it, or check the network from here to 10.0.1.5:9876", "",
                 "NODE  ADDRESS        SOFTWARE        GOSSIP   STATE          UP  BROKERS  TOPICS  AGREEMENT",
                 "ns-1  10.0.1.1:9876  hearsay test    observe  ready    60 m 0 s        1       7  differs from ns-2",
                 "ns-2  10.0.1.2:9876  hearsay test    protect  warming  60 m 0 s        0       7  differs from ns-1, ns-3, ns-4",
@@ -47,11 +52,6 @@ import Testing
                 "a        0  master  127.0.0.1:10911       3  0.4 s  missing  0.4 s  listed     ?",
                 "  listed: this NameServer does not report heartbeat times",
                 "",
-                "DIVERGENCE", "  ns-2 is isolated: no peer answers it, and it receives no heartbeats",
-                "    effect: ns-2 receives no heartbeats from a:0",
-                "    to do: check the network of ns-2 and its log, and keep clients away from it",
-                "", "WARNINGS", "  ns-5 does not answer: no answer in time",
-                "    to do: start it, or check the network from here to 10.0.1.5:9876", "",
                 "NOT OK: ns-2 is isolated: no peer answers it, and it receives no heartbeats (and 1 more)",
             ])
         #expect(status.exitStatus == 1)

@@ -15,7 +15,7 @@ struct StatusCommand: ParsableCommand {
             Asks all nodes at the same time. It also works with Apache's NameServers, which list their brokers but report no \
             heartbeat times.
 
-            Below the tables, each problem has one line per cause and says what to do. The last line is the verdict. A problem \
+            Above the tables, each problem has one line per cause and says what to do. The last line is the verdict. A problem \
             is critical if clients fail now, a warning if redundancy is lost or something needs repair, and otherwise a notice.
 
             Exits with 1 if a problem is critical, a node does not answer or the nodes differ, and with --strict also for \

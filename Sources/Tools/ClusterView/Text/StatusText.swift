@@ -3,14 +3,18 @@ import ProblemCatalogue
 import TerminalText
 
 extension ClusterStatus {
-    /// The text of `hearsay status`: nodes, peers and brokers, then what is wrong, and the verdict as the last line.
+    /// The text of `hearsay status`: what is wrong, then nodes, peers and brokers, and the verdict as the last line.
     ///
     /// - Parameters:
     ///   - width: tables drop their least important columns to fit, and sentences are wrapped.
     ///   - notes: lines to show below the table of nodes.
     package func lines(colour: Bool, width: Int = .max, notes: [String] = []) -> [String] {
         let palette = Palette(isOn: colour)
-        var lines = nodeTable(palette)
+        let text = GroupText(palette: palette, width: width)
+        let sections = text.sections(judged.attribution.lines)
+        var lines: [String] = sections.isEmpty ? [] : sections.dropFirst() + [""]
+        lines +=
+            nodeTable(palette)
             .fitted(to: width, dropping: ["AGREEMENT", "UP", "GOSSIP", "SOFTWARE", "TOPICS", "ADDRESS"]).lines
         lines += (commits + keys + notes).flatMap { wrapped("  \($0)", to: width, indent: 4) }
         if nodes.contains(where: { !$0.peers.isEmpty }) {
@@ -21,8 +25,6 @@ extension ClusterStatus {
         if nodes.contains(where: \.isUp) {
             lines += [""] + BrokerTable(palette: palette, width: width, splitsColumns: true).lines(model)
         }
-        let text = GroupText(palette: palette, width: width)
-        lines += text.sections(judged.attribution.lines)
         lines += [""] + text.gossip(model) + [text.line(judged)]
         return lines.map(printable)
     }
