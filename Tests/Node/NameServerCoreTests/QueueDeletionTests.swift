@@ -50,6 +50,19 @@ import Testing
         return (outages + node.core.partialOutages(now: node.now, wallTime: node.wallTime)).flatMap(\.topics).sorted()
     }
 
+    /// `hearsay diff` must not advise to delete the whole topic where only one group's queues were deleted.
+    @Test func theStatusTellsBothDeletionsApart() {
+        let node = started()
+        register(["B", "C"], version: 2, at: node)
+        _ = problems(at: node)
+        _ = delete("A", at: node)
+        _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": "B"])
+        let status = node.call(RequestCode.getNodeStatus).text
+        #expect(
+            status.contains(#"{"group":"broker-a","groups":"1","sentence":"topicDeleted","topic":"A"}"#), "\(status)")
+        #expect(status.contains(#"{"groups":"1","sentence":"topicDeleted","topic":"B"}"#), "\(status)")
+    }
+
     @Test(arguments: [false, true]) func onlyThoseQueuesAndTheirFindingsGo(gossips: Bool) {
         let node = started(gossips ? .tracking() : CoreNode())
         register(["C"], version: 2, at: node)
