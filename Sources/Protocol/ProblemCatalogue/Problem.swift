@@ -287,8 +287,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "如果它是误接入的 Broker，请更正其 namesrvAddr 或将其停止；否则请更正其 brokerClusterName，或在每个节点的 access.register.clusters 中加入其集群。[以下设置可允许其注册：{setting}]"
                 ),
                 several: Text(
-                    "the registrations of {count} brokers are refused[, the first because {detail}]",
-                    "{count} 个 Broker 的注册被拒绝[，第一个的原因：{detail}]"),
+                    "the registrations of {count} brokers are refused[ by {nodes*}][, the first because {detail}]",
+                    "{count} 个 Broker 的注册被[ {nodes*} ]拒绝[，第一个的原因：{detail}]"),
                 adviceForSeveral: Text(
                     "if they are stray brokers, correct their namesrvAddr or stop them; otherwise correct their brokerClusterName, or add their clusters to access.register.clusters at every node[. This setting allows the first: {setting}]",
                     "如果它们是误接入的 Broker，请更正其 namesrvAddr 或将其停止；否则请更正其 brokerClusterName，或在每个节点的 access.register.clusters 中加入其集群。[以下设置可允许第一个注册：{setting}]"

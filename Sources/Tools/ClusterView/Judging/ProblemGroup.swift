@@ -84,7 +84,10 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
 extension Problem {
     /// Whether a line of several findings names their nodes, which must then be the same. Pairs of nodes have `linkStatement`.
     fileprivate var namesNodesOfSeveral: Bool {
-        [.missingTopic, .cutOffTopics, .unansweringMaster, .drained, .autoDrained, .wiped, .refusedBroker].contains(
+        [
+            .missingTopic, .cutOffTopics, .unansweringMaster, .drained, .autoDrained, .wiped, .refusedBroker,
+            .refusedCluster,
+        ].contains(
             self)
     }
 }
