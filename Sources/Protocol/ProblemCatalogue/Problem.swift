@@ -295,6 +295,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 ))
         case .sharedTopic:
             Entry(
+                alert: "HearsayTopicInSeveralClusters",
                 sentence: Text(
                     "{number} {number|topic|topics} in use ({topics*}) {number|has|have} queues in the RocketMQ clusters {subject*}[ ({detail})]",
                     "{number} 个使用中的 Topic（{topics*}）在 RocketMQ 集群 {subject*} 中都有队列[（{detail}）]"),
