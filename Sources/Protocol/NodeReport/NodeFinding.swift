@@ -91,6 +91,8 @@ package struct FindingList: Codable, Hashable, Sendable {
 
     package let items: [NodeFinding]
 
+    init(items: [NodeFinding]) { self.items = items }
+
     package init(from decoder: any Decoder) throws { items = try [Entry](from: decoder).compactMap(\.finding) }
 
     package func encode(to encoder: any Encoder) throws { try items.encode(to: encoder) }

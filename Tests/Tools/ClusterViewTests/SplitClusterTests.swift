@@ -1,3 +1,4 @@
+import ProblemCatalogue
 import TerminalText
 import Testing
 
@@ -45,6 +46,16 @@ import Testing
             groups: queues.map { [.init(broker: "a", queues: $0, omitted: omitted)] })
         let topics = ClusterModel(cluster: "", readings: readings).topicsInUse
         #expect(topics?.count == 1 && topics?.healthy == healthy)
+    }
+
+    @Test(arguments: [(Problem.sharedTopic, 0), (.sharedListedTopic, 1)])
+    func aTopicThatListedClustersShareIsHealthy(problem: Problem, healthy: Int) {
+        var reading = ours(1, [])
+        reading.status?.topics = TopicReport(inUse: [TopicReport.key("T".utf8)], inUseCount: 1, digests: [])
+        var finding = NodeFinding(Statement(problem, "A, B"))
+        (finding.topics, finding.topicCount) = (["T"], 1)
+        reading.status?.openFindings = FindingList(items: [finding])
+        #expect(ClusterModel(cluster: "", readings: [reading]).topicsInUse?.healthy == healthy)
     }
 
     /// The clients of a deleted topic either still have their route, or keep asking for one.

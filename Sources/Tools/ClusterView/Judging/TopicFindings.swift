@@ -159,7 +159,7 @@ extension ClusterModel {
     package var topicsInUse: (count: Int, healthy: Int)? {
         let reports = nodes.compactMap { $0.status?.topics }
         if reports.isEmpty { return nil }
-        let broken = findings.filter { $0.statement.values[.topics] != nil }
+        let broken = findings.filter { $0.statement.values[.topics] != nil && $0.level != .notice }
         let inUse = Set(reports.flatMap(\.inUse))
         let split = RouteComparison(nodes.map(\.reading)).splitTopics.map { TopicReport.key($0.utf8) }
         let partial = reports.flatMap { $0.partialOutages ?? [] }.flatMap(\.topics)
