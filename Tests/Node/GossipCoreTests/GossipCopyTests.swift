@@ -137,6 +137,15 @@ struct GossipCopyTests {
         #expect(!successor.core.progress(now: cluster.clock(successor)).isRefused)
     }
 
+    /// Otherwise a broker that registers before DNS answers could end the start, and the node would get no handover.
+    @Test func aNodeWaitsBrieflyForDiscoveryToNameItsPeers() {
+        let cluster = CoreCluster(["a"], mode: .protect, ready: false) { $0.acceptsUnlistedPeers = true }
+        let handover = { cluster["a"].core.progress(now: cluster.clock(cluster["a"])).handover }
+        #expect(handover() == .running(sources: []))
+        cluster.run(.seconds(2))
+        #expect(handover() == .unavailable)
+    }
+
     /// Node a lists no peer, and discovery gives it one address after the other.
     @Test func aDiscoveredOneSucceedsItsOriginalOnlyWhenThatIsGone() {
         let cluster = CoreCluster(["a", "b"], mode: .protect) {
