@@ -69,4 +69,15 @@ import Testing
         }
         #expect(expected.contains(left[0]))
     }
+
+    /// The first broker is silent from 25 s on. A sign of another one long after that shows that no firewall hides them all.
+    @Test(arguments: [(50, 140...140), (80, 121...124)])
+    func aRefusalCountsIfAnotherBrokerHasOutlivedIt(sign: Int, expected: ClosedRange<Int>) {
+        let left = departures {
+            if $1 < 25 { $0.answer() } else { $0.end(.refused) }
+            if $1 == sign { $0.handle(.broker(Self.id(2), .peer(.sign($0.now, portAnswer: $0.now)))) }
+            if $1 == 121 { $0.send(.disconnected) }
+        }
+        #expect(expected.contains(left[0]))
+    }
 }
