@@ -36,6 +36,7 @@ package final class Hearsay {
     private var acting: [String: Set<Bool>] = [:]
     /// What was ever registered, by broker and topic.
     private var queues: [String: [String: Set<QueueData>]] = [:]
+    fileprivate var mappings: [String: [String: Set<TopicQueueMappingInfo>]] = [:]
     /// When each of those was first registered or added.
     private var firstNamed: [String: [String: Instant]] = [:]
     /// By broker: the topics that a registration has named, those that request 217 has added, and those that a whole table has lacked.
@@ -68,6 +69,9 @@ package final class Hearsay {
         lastTables[sender] = registration.table
         registered[name, default: []].formUnion(registration.table.topics.map(\.name))
         for topic in registration.table.topics { note(topic.queues, of: topic.name, at: name) }
+        for mapping in registration.table.mappings {
+            mappings[name, default: [:]][mapping.topic, default: []].insert(mapping.info)
+        }
     }
 
     /// From a broker or an operator: a node that starts is handed both.
@@ -244,6 +248,11 @@ package struct HearsayRules {
         return group.data != nil && (group.topics[topic] == nil || !group.isNamedByMaster(topic))
             && hearsay.hasRegistered(queues, of: topic, by: name) && copiedTopics(of: name).contains(topic)
             && hearsay.allows(permission: queues.perm, of: topic, by: name)
+    }
+
+    /// Whether a copy may have left this mapping in the group. A registration of the topic without one does not remove it.
+    func allows(leftover mapping: TopicQueueMappingInfo, of topic: String, by name: String) -> Bool {
+        hearsay.mappings[name]?[topic]?.contains(mapping) == true && copiedTopics(of: name).contains(topic)
     }
 
     /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, after a close, after a

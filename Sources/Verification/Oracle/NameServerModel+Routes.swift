@@ -176,7 +176,11 @@ extension NameServerModel {
             let mayBeDrained = mayBeDrained(name)
             func shown(_ group: BrokerGroup, isDrained: Bool = false) -> RoutePart {
                 var part = group.route(of: topic, settings, isDrained: isDrained)
-                if let mapping = said.mapping, group.repeatedMappings[topic]?.contains(mapping) == true {
+                if let mapping = said.mapping,
+                    group.repeatedMappings[topic]?.contains(mapping) == true
+                        || (part.mapping == nil || !group.isNamedByMaster(topic))
+                            && rules?.allows(leftover: mapping, of: topic, by: name) == true
+                {
                     part.mapping = mapping
                 }
                 for address in shared { part.filterServers[address] = nil }
@@ -196,8 +200,9 @@ extension NameServerModel {
             }
             func mayLoseWriteBit(_ group: BrokerGroup) -> Bool {
                 mayBeDrained
-                    || hasWritableGroup && rules?.hearsay.wasDropped(topic, by: name) == true
-                        && !group.isNamedByMaster(topic)
+                    // The queues of a group without a master take no sends, so they are never the last writable ones.
+                    || (hasWritableGroup || group.data?.brokerAddrs[0] == nil)
+                        && rules?.hearsay.wasDropped(topic, by: name) == true && !group.isNamedByMaster(topic)
             }
             func isHeld(_ group: BrokerGroup) -> Bool {
                 shown(group) == said && !(said.takesSends && !takers.isEmpty && group.mustBeClosed(topic, at: now))

@@ -206,7 +206,9 @@ final class OneView: Invariant {
         {
             return nil
         }
-        if let learned = node.learnedRegistrations(of: group.brokerName).first(where: { $0.replica == master.replica }),
+        // A copy also carries the topics that its source still routes to the master.
+        let copies = node.learnedRegistrations(of: group.brokerName, withMarks: true)
+        if let learned = copies.first(where: { $0.replica == master.replica }),
             learned.content.topics[master.ownTopic] == nil, node.heardRegistration(of: master.replica) == nil
         {
             return takesSends ? "is writable although the learned \(master.replica.label) lacks it" : nil
