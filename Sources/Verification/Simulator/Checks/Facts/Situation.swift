@@ -58,7 +58,10 @@ struct Situation {
         // peers stop probing a broker that unregisters.
         let recovery = IntendedDifference.recovery.wholeNanoseconds
         let portWorked = wire.readAt < (wire.answeredAt ?? 0) + recovery
-        let isReported = cluster.options.mode >= .protect && broker.downSince == killed
+        // A report names the broker's last id, which this node may have missed.
+        let isReported =
+            cluster.options.mode >= .protect && broker.downSince == killed
+            && wire.registeredID ?? broker.brokerID == broker.brokerID
         // A refusal counts only once the registration connection has closed.
         let isShown = (portWorked || isReported) && !wire.isRegistrationOpen && !broker.deniesProbes
         let closed = wire.registrationClosedAt

@@ -19,7 +19,9 @@ final class Wire {
         /// A peer's last report of a refusal that a node without a registration connection has really had.
         var refusalReportedAt: Int64?
         /// The broker's last registration.
-        var registeredAt: Int64?
+        var registeredAt: Int64?, registeredID: Int64?
+        /// The last heartbeat of any kind in the broker's name. Request 322 is one, whoever sends it.
+        var heartbeatAt: Int64 = 0
         fileprivate weak var registration: SimulatedStream?
         /// The last registration that followed a closed connection, and the last bytes before that close.
         var reconnection: (at: Int64, after: Int64)?
@@ -155,6 +157,9 @@ final class Wire {
                 let address = header.string("brokerAddr")
             {
                 heartbeats[Self.sender(name, address)] = time
+                if let broker = brokers[String(address.prefix { $0 != ":" })] {
+                    contacts[node.index][broker, default: Contact()].heartbeatAt = time
+                }
                 received[node.index].read(header, on: stream, usualTimeout: cluster.options.timeout)
             }
             // Gossip can carry an unregistration to every node.
@@ -168,6 +173,7 @@ final class Wire {
                     contact.reconnection = (time, contact.readAt)
                 }
                 (contact.registeredAt, contact.registration) = (time, stream)
+                contact.registeredID = header.integer("brokerId")
             }
             contact.readAt = time
             if !contact.isConnected || contact.connection?.id ?? 0 < stream.id {

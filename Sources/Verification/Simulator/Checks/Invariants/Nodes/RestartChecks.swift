@@ -20,6 +20,8 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         var peers: [SimulatedNode]
         /// The queues about which the other nodes differed during the handover.
         var disputed: Set<Queues> = []
+        /// The groups whose write permission was wiped at only some of them.
+        var disputedWipes: Set<String> = []
         /// Since when a difference without an exception has lasted, in true time.
         var differsSince: [Queues: Int64] = [:]
     }
@@ -80,6 +82,11 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         }
         if isPartitioned { life.peers = [] }
         noteDisputes(in: served.routes, without: node, &life)
+        // A drain hides from the routes that only some peers have a wipe.
+        let wiped = life.peers.map { Set($0.node?.inspectTables { $0.wipedBrokers } ?? []) }
+        for (first, second) in zip(wiped, wiped.dropFirst()) {
+            life.disputedWipes.formUnion(first.symmetricDifference(second))
+        }
     }
 
     private func noteDisputes(in routes: [[String: TopicRouteData]?], without node: SimulatedNode, _ life: inout Life) {
@@ -133,20 +140,54 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         return brokers.isEmpty || life.disputed.contains(queues) || parts.contains { $0 != parts[0] }
             || brokers.contains { wasPartitioned($0, life, node) || isInTransit(queues.topic, of: $0, life, node) }
             || brokers.contains { isSilentInOutage($0, life, node) || isBackAtSomeNodes($0, life, node) }
-            || hasMissedCommand(queues, node) || mayDifferInValues(queues, brokers, parts[0], node)
+            || brokers.contains { hasMissedRegistration(queues.topic, of: $0, life, node) || hasUnknownDeadline($0) }
+            || hasMissedCommand(queues, node) || mayDifferInValues(queues, brokers, parts[0], life, node)
             || parts[0]?.queueDatas.isEmpty == true && isOfSlave(queues.topic, brokers)
     }
 
     /// Whether the node has the peers' addresses and queues, and may have other numbers or another permission for them.
     private func mayDifferInValues(
-        _ queues: Queues, _ brokers: [SimulatedBroker], _ theirs: TopicRouteData?, _ node: SimulatedNode
+        _ queues: Queues, _ brokers: [SimulatedBroker], _ theirs: TopicRouteData?, _ life: Life, _ node: SimulatedNode
     ) -> Bool {
-        guard let own = served.routes[node.index]?[queues.topic]?.part(of: queues.group),
-            let group = own.brokerDatas.first,
-            own.brokerDatas == theirs?.brokerDatas
+        guard let own = served.routes[node.index]?[queues.topic]?.part(of: queues.group).brokerDatas.first,
+            var other = theirs?.brokerDatas.first
         else { return false }
-        let hasMaster = brokers.contains { $0.brokerID == 0 && $0.replica.address == group.brokerAddrs[0] }
-        return !hasMaster || brokers.contains { isUnprobedCopy($0) || hasEndedCommand(queues, $0, node) }
+        let hasMaster = [own, other].contains { group in
+            brokers.contains { $0.brokerID == 0 && $0.replica.address == group.brokerAddrs[0] }
+        }
+        // The permission decides whether a slave is shown under id 0.
+        if !hasMaster, Set(own.brokerAddrs.values) == Set(other.brokerAddrs.values) {
+            other.brokerAddrs = own.brokerAddrs
+        }
+        guard own == other else { return false }
+        return !hasMaster || life.disputedWipes.contains(queues.group)
+            || brokers.contains { isUnprobedCopy($0) || hasEndedCommand(queues, $0, node) }
+    }
+
+    /// Whether a broker has fallen silent, and a node without its registration lacks its period or its last light heartbeat.
+    private func hasUnknownDeadline(_ broker: SimulatedBroker) -> Bool {
+        let wires = cluster.nodes.map { cluster.truth.wire[$0, broker] }
+        guard !broker.isUp || broker.host.pause != nil, wires.contains(where: { $0.registeredAt == nil }) else {
+            return false
+        }
+        // Only a broker with ACL is not probed until its heartbeat is overdue.
+        if broker.deniesProbes, broker.registrationPeriod > cluster.options.heartbeat { return true }
+        // A node reports only the heartbeats of its first-hand brokers.
+        let reported = wires.filter { $0.registeredAt != nil }.map(\.heartbeatAt).max() ?? 0
+        let counted = wires.map { max(reported, $0.heartbeatAt > $0.handedOverAt ?? 0 ? $0.heartbeatAt : 0) }
+        return counted.contains { abs($0 - counted[0]) > Self.transit / 2 }
+    }
+
+    /// Whether the topic's route has changed at a peer since the restart, and the broker's last registration has missed the node.
+    /// The first one after a power loss goes to the old connection.
+    private func hasMissedRegistration(_ topic: String, of broker: SimulatedBroker, _ life: Life, _ node: SimulatedNode)
+        -> Bool
+    {
+        cluster.truth.wire[node, broker].registeredAt == nil
+            && life.peers.contains {
+                cluster.truth.wire[$0, broker].registeredAt ?? 0 > node.startedAt
+                    && served.changedAt[$0.index][topic] ?? 0 > node.startedAt
+            }
     }
 
     /// Whether the broker was handed over as silent, has given the node no sign, and stays at the peers because of a mass outage.
