@@ -52,20 +52,20 @@ package func readFile(_ path: String, limit: Int) throws(PlatformError) -> [UInt
     let descriptor = open(path, O_RDONLY)
     guard descriptor >= 0 else { throw failure("open") }
     defer { close(descriptor) }
-    var content = [UInt8](repeating: 0, count: limit + 1)
-    var count = 0
-    while count <= limit {
-        let more = content.withUnsafeMutableBytes { read(descriptor, $0.baseAddress! + count, $0.count - count) }
-        if more < 0, errno == EINTR { continue }
-        guard more >= 0 else { throw failure("read") }
-        if more == 0 { break }
-        count += more
+    var (content, status) = ([UInt8](), stat())
+    // Pipes and the files of /proc do not report their size, so it is only a hint.
+    if fstat(descriptor, &status) == 0 { content.reserveCapacity(min(Int(status.st_size), limit)) }
+    var part = [UInt8](repeating: 0, count: min(limit, 65_535) + 1)
+    while true {
+        let count = read(descriptor, &part, part.count)
+        if count < 0, errno == EINTR { continue }
+        guard count >= 0 else { throw failure("read") }
+        if count == 0 { return content }
+        guard count <= limit - content.count else {
+            throw PlatformError(operation: "read \(path)", name: "EFBIG", message: "longer than \(limit) bytes")
+        }
+        content += part[..<count]
     }
-    guard count <= limit else {
-        throw PlatformError(operation: "read \(path)", name: "EFBIG", message: "longer than \(limit) bytes")
-    }
-    content.removeLast(content.count - count)
-    return content
 }
 
 extension PlatformError {

@@ -42,4 +42,13 @@ import Testing
         #expect(try readText(path, limit: 3) == "abc")
         #expect(throws: PlatformError.self) { try readText(path, limit: 2) }
     }
+
+    /// No host has as much memory as the limit.
+    @Test(arguments: [0, 3, 65_535, 65_536, 200_000]) func memoryFollowsTheFileAndNotItsLimit(size: Int) throws {
+        let path = try file(String(repeating: "a", count: size), .utf8)
+        let bytes = try readFile(path, limit: .max)
+        #expect(bytes.count == size && bytes.capacity <= size + 8_192)
+        #expect(try readFile(path, limit: size) == bytes)
+        #expect(throws: PlatformError.self) { try readFile("/dev/zero", limit: size) }
+    }
 }
