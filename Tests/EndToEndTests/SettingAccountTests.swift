@@ -168,6 +168,15 @@ import Testing
         #expect("\(checked)".contains("is a full-width character"), "\(checked)")
     }
 
+    @Test(arguments: ["listenPort=9876", "hearsay.log.level=info", "tls.server.mode=disabled", "unknown=1"])
+    func aRepeatedKeyDoesNotLengthenTheOutput(line: String) throws {
+        let (few, many) = (
+            try check(String(repeating: line + "\n", count: 20)), try check(String(repeating: line + "\n", count: 400))
+        )
+        #expect(many.status == .exit(0) && many.lines.count == few.lines.count, "\(many)")
+        #expect(many.account.first?.first == "390 earlier lines" && many.account.last?.first == "n.properties:400")
+    }
+
     private static let openToAll = "hearsay.access.register.networks=0.0.0.0/0,::/0\n"
 
     @Test(arguments: [

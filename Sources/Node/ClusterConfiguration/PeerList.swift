@@ -9,9 +9,10 @@ package struct PeerList {
 
     private static let usualPort: UInt16 = 9876
 
-    /// Reads the list. An entry without a port has 9876.
+    /// Reads the list. An entry without a port has 9876. It refuses more nodes than a cluster may have.
     package init(_ value: SettingOverrides.Value) throws(ConfigurationErrors) {
         source = value.source
+        var seen: Set<Address> = []
         for item in value.items() {
             guard let address = Address(item.lowercased(), defaultPort: Self.usualPort) else {
                 throw ConfigurationErrors(source, "\(quoted(item)) is not a valid address; write host1:9876;host2:9876")
@@ -19,11 +20,15 @@ package struct PeerList {
             if let fault = address.dialingFault(for: "the other nodes") {
                 throw ConfigurationErrors(source, "\(quoted(item)) \(fault)")
             }
-            if !nodes.contains(where: { $0.address.isSame(as: address) }) {
+            if seen.insert(Address(host: String(address.hostWithoutFinalDot), port: address.port)).inserted {
                 nodes.append((Self.name(of: address), address))
             }
         }
         if nodes.isEmpty { throw ConfigurationErrors(source, "the list is empty") }
+        let limit = ClusterConfiguration.Counts.nodes
+        if nodes.count > limit {
+            throw ConfigurationErrors(source, "has \(nodes.count) entries; at most \(limit) are allowed")
+        }
     }
 
     /// The same from the words of a command line.

@@ -37,16 +37,22 @@ package struct SettingAccount {
 
     /// From the weakest source to the strongest.
     package private(set) var entries: [Entry] = []
+    /// By key, the index of the applied entry.
+    private var applied: [String: Int] = [:]
 
     /// Names in one warning. It keeps a line of log readable.
     private static let namesPerWarning = 12
+    /// How often a name of one source is reported. A script that appends to a file at every start repeats it without end.
+    private static let repetitions = 10
 
     package init() {}
 
     /// Adds an entry. If it is applied, it overrides the earlier entries with its key.
     package mutating func add(_ name: String, at place: String, key: String? = nil, _ status: Status = .applied) {
         let key = key ?? name
-        if status == .applied { revise { $0.key == key ? .overridden(by: place) : nil } }
+        if status == .applied, let earlier = applied.updateValue(entries.count, forKey: key) {
+            entries[earlier].status = .overridden(by: place)
+        }
         entries.append(Entry(place: place, name: withoutValue(name), key: key, status: status))
     }
 
@@ -59,20 +65,35 @@ package struct SettingAccount {
     package mutating func revise(_ status: (Entry) -> Status?) {
         for index in entries.indices where entries[index].status == .applied {
             entries[index].status = status(entries[index]) ?? .applied
+            if entries[index].status != .applied { applied[entries[index].key] = nil }
         }
     }
 
     /// Where the value in force was given; nil for a default.
-    package func place(of key: String) -> String? { entries.last { $0.key == key && $0.status == .applied }?.place }
+    package func place(of key: String) -> String? { applied[key].map { entries[$0].place } }
+
+    /// The entries in their order, but of a name that a source repeats, only the last ones and the applied one.
+    ///
+    /// - Returns: each with the number of entries with its name that are omitted before it.
+    package var reported: [(entry: Entry, omitted: Int)] {
+        let repeated = Dictionary(grouping: entries.indices) { [String(entries[$0].source), entries[$0].name] }
+        let kept = repeated.values.flatMap { all -> [(index: Int, omitted: Int)] in
+            let shown = all.dropLast(Self.repetitions).filter { entries[$0].status == .applied }
+            return (shown + all.suffix(Self.repetitions)).enumerated().map {
+                ($1, $0 == shown.count ? max(0, all.count - shown.count - Self.repetitions) : 0)
+            }
+        }
+        return kept.sorted { $0.index < $1.index }.map { (entries[$0.index], $0.omitted) }
+    }
 
     /// Sentences that name every entry that is unknown or has no effect. Entries with the same source and reason share one.
     package var warnings: [String] {
-        var groups: [[Entry]] = []
-        for entry in entries {
-            let index = groups.lastIndex { $0[0].status == entry.status && $0[0].source == entry.source }
-            if let index, groups[index].count < Self.namesPerWarning {
+        var (groups, latest) = ([[Entry]](), [Substring: [Status: Int]]())
+        for (entry, _) in reported {
+            if let index = latest[entry.source]?[entry.status], groups[index].count < Self.namesPerWarning {
                 groups[index].append(entry)
             } else {
+                latest[entry.source, default: [:]][entry.status] = groups.count
                 groups.append([entry])
             }
         }

@@ -107,4 +107,25 @@ import Testing
         let names = try PeerList([long + "a", long + "b"], source: "list").nodes.map(\.name)
         #expect(Set(names).count == 2 && names.allSatisfy(NameRule.label.allows))
     }
+
+    @Test func aListHasAtMost64DifferentNodes() throws {
+        let hosts = (1...65).map { "host\($0)" }
+        #expect(try PeerList(hosts.dropLast() + ["HOST1.:9876"], source: "list").nodes.count == 64)
+        let error = #expect(throws: ConfigurationErrors.self) { try PeerList(hosts, source: "list") }
+        #expect(error?.description == "list: has 65 entries; at most 64 are allowed")
+    }
+
+    @Test func ofARepeatedNameTheLastEntriesAndTheAppliedOneAreReported() {
+        var account = SettingAccount()
+        for line in 1...1_000 {
+            account.add("a", at: "f:\(line)")
+            account.add("b", at: "f:\(line)", line == 2 ? .applied : .empty)
+        }
+        for (name, first, omitted) in [("a", [String](), 990), ("b", ["f:2"], 989)] {
+            let rows = account.reported.filter { $0.entry.name == name }
+            #expect(rows.map(\.entry.place) == first + (991...1_000).map { "f:\($0)" })
+            #expect(rows.map(\.omitted).filter { $0 > 0 } == [omitted])
+        }
+        #expect(account.place(of: "a") == "f:1000" && account.place(of: "b") == "f:2" && account.warnings.count == 1)
+    }
 }

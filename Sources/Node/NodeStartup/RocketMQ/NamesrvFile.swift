@@ -146,12 +146,20 @@ extension PropertiesFile {
                 "\(first.place): \(shown) is applied, although Apache's NameServer would ignore "
                     + "it because the file begins with a byte order mark; save it as UTF-8 without a BOM")
         }
+        var earlier: [String: [Int]] = [:]
         for line in lines where NamesrvProperties.hasSetting(line.key) || TLSProperties.Key(rawValue: line.key) != nil {
+            guard replacement(of: line) == nil else {
+                earlier[line.key, default: []].append(line.number)
+                continue
+            }
+            if let numbers = earlier[line.key] {
+                let others =
+                    numbers.count == 1 ? "line \(numbers[0])" : "\(numbers.count) lines from line \(numbers[0]) on"
+                notices.append("\(line.place): \(line.key) is also set on \(others); the last value is used")
+            }
             if let fault = Self.read(line).fault, status(of: line) == .applied {
                 notices.append("\(line.place): \(fault)")
             }
-            guard case .overridden(let last) = replacement(of: line) else { continue }
-            notices.append("\(last): \(line.key) is also set on line \(line.number); the last value is used")
         }
         if embedsController {
             notices.append(

@@ -89,18 +89,18 @@ struct TLSProperties {
 
     /// - Parameter hasOtherKeys: whether the lines that are not about TLS are read elsewhere.
     private mutating func take(_ file: PropertiesFile, hasOtherKeys: Bool = false) throws {
+        let beginnings = Key.allCases.filter { $0.isServers && file.hasRow(beginningWith: $0.rawValue) }
+        var otherKeys: Set<String> = []
         for line in file.lines {
-            let swallowed = Key.allCases.first { key in
-                key.isServers && line.value.contains(key.rawValue) && file.hasRow(beginningWith: key.rawValue)
-                    && line.key != "configBlackList"
-            }
+            let swallowed = beginnings.first { line.value.contains($0.rawValue) && line.key != "configBlackList" }
             if let lost = swallowed ?? Self.setting(in: line.value) {
                 throw ConfigurationFailure(
                     "\(line.place): \(lost.rawValue) is read as part of the value of \(printable(line.key)). Put it "
                         + "on a line of its own, and write \\\\ for a backslash at the end of the line before")
             }
             if line.key.hasPrefix(SettingOverrides.propertyPrefix), hasOtherKeys { continue }
-            guard let key = try Self.key(named: line.key, at: line.place) else {
+            guard !otherKeys.contains(line.key), let key = try Self.key(named: line.key, at: line.place) else {
+                otherKeys.insert(line.key)
                 let meant = Key.allCases.first { $0.rawValue.hasSuffix("." + line.key) }
                 let hint = meant.map { "did you mean \($0.rawValue)?" } ?? "this file takes only tls.* keys"
                 if !hasOtherKeys { account.add(file.name(of: line), at: line.place, .unknown(hint: hint)) }
@@ -141,6 +141,7 @@ struct TLSProperties {
 
     /// A server's key that is given a value inside a text, where it has no effect.
     static func setting(in text: String) -> Key? {
+        guard text.contains(where: { $0 == "=" || $0 == ":" }) else { return nil }
         let compact = text.filter { !$0.isWhitespace }
         return Key.allCases.first {
             $0.isServers && (compact.contains($0.rawValue + "=") || compact.contains($0.rawValue + ":"))

@@ -100,8 +100,9 @@ struct CheckCommand: ParsableCommand {
         var table = TextTable([.left("SETTING"), .left("SOURCE"), .left("VALUE")])
         for (key, value, source) in source.values { table.add([key, printable(source), printable(value)]) }
         var account = TextTable([.left("WRITTEN AT"), .left("NAME"), .left("STATUS")])
-        let entries = source.account().entries
-        for entry in entries {
+        let entries = source.account().reported
+        for (entry, omitted) in entries {
+            if omitted > 0 { account.add([counted(omitted, "earlier line"), printable(entry.name), "not applied"]) }
             let place = entry.place == entry.name ? "environment" : entry.place
             account.add([place, entry.name, entry.status.text].map(printable))
         }
