@@ -35,4 +35,30 @@ struct GossipFrameRoomTests {
         }
         #expect(answer.image?.total == (above == 0 ? WireLimits.imageBytes : nil))
     }
+
+    /// The tables change the length of the image, so each part shows when it was encoded.
+    @Test func anImageIsEncodedOnceForAllItsPartsUnlessItsMarksChange() throws {
+        let cluster = CoreCluster(["a", "b"])
+        cluster.run(.seconds(3))
+        let b = cluster["b"]
+        cluster.register(1, at: b)
+        func total(from offset: Int, whileItHas bytes: Int) throws -> Int? {
+            b.tables.imageBytes = bytes
+            let request = GossipMessage.ItemRequest(
+                nonce: 1, clock: .zero, items: b.core.inspectedItems.items, imageOffset: offset)
+            b.core.reconciler.answer(request, from: b.core.peers[0], b.tables, now: cluster.clock(b))
+            guard case .send(_, let frame) = b.core.takeOutbox().first,
+                case .item(let answer) = try GossipMessage.decode(frame)
+            else { return nil }
+            return answer.image?.total
+        }
+        #expect(try total(from: 0, whileItHas: 200_000) == 200_000)
+        #expect(try total(from: 60_000, whileItHas: 200_001) == 200_000)
+        #expect(try total(from: 0, whileItHas: 200_002) == 200_002)
+        for token in b.tables.rows.keys { b.tables.marks[token] = 7 }
+        #expect(try total(from: 60_000, whileItHas: 200_003) == 200_003)
+        // The last part frees it.
+        #expect(try total(from: 190_000, whileItHas: 200_004) == 200_003)
+        #expect(try total(from: 190_000, whileItHas: 200_005) == 200_005)
+    }
 }

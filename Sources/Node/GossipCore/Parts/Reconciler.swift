@@ -36,6 +36,8 @@ final class Reconciler: GossipPart {
         fileprivate(set) var search: Search?
         /// The pending request for names.
         fileprivate(set) var itemRound: Round?
+        /// The image that the peer fetches in parts, until its last part is sent. Its marks can change while its item does not.
+        fileprivate var servedImage: (item: UInt64, marks: UInt64, bytes: [UInt8])?
     }
 
     /// A search for the difference of two sets.
@@ -297,10 +299,18 @@ final class Reconciler: GossipPart {
         guard let entry = own.replica(item: item), tables.hearing(of: entry.token)?.mayBeCopied == true else {
             return nil
         }
-        var image = ByteWriter(capacity: 4_096)
-        tables.encodeImages(of: [entry.token], withMarks: peer.readsMarks, into: &image)
+        let (state, marks) = (differences[peer], peer.readsMarks ? tables.marksDigest(of: entry.token) : 0)
+        let image: [UInt8]
+        if let served = state.servedImage.take(), offset > 0, served.item == item, served.marks == marks {
+            image = served.bytes
+        } else {
+            var output = ByteWriter(capacity: 4_096)
+            tables.encodeImages(of: [entry.token], withMarks: peer.readsMarks, into: &output)
+            image = output.array()
+        }
         guard offset <= image.count, image.count <= WireLimits.imageBytes else { return nil }
         let end = min(image.count, offset + room - ImageChunk.overhead)
-        return ImageChunk(offset: offset, total: image.count, bytes: Array(image.bytes[offset..<end]))
+        if end < image.count { state.servedImage = (item, marks, image) }
+        return ImageChunk(offset: offset, total: image.count, bytes: Array(image[offset..<end]))
     }
 }
