@@ -9,11 +9,9 @@ package enum QueueDerivation {
     package static func publishQueues(of topic: String, in route: TopicRouteData) -> [MessageQueue] {
         if let order = route.orderTopicConf, !order.isEmpty { return orderedQueues(of: topic, order) }
         if route.orderTopicConf == nil, let queues = staticQueues(of: topic, in: route) { return queues }
-        let hasMaster = { (name: String) in
-            route.brokerDatas.contains { $0.brokerName == name && $0.address(of: 0) != nil }
-        }
+        let withMaster = Set(route.brokerDatas.lazy.filter { $0.address(of: 0) != nil }.map(\.brokerName))
         return queues(of: topic, in: route) {
-            $0.perm & PermissionBits.write != 0 && hasMaster($0.brokerName) ? $0.writeQueueNums : 0
+            $0.perm & PermissionBits.write != 0 && withMaster.contains($0.brokerName) ? $0.writeQueueNums : 0
         }
     }
 

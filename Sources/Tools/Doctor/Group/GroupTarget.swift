@@ -10,6 +10,8 @@ struct GroupTarget {
     let isFIFO: Bool
     /// Of all NameServers' routes together, sorted.
     let queues: [MessageQueue]
+    /// The same by broker group.
+    let queuesByBroker: [String: [MessageQueue]]
     /// Members know the queues of a static topic under other names.
     let isStatic: Bool
     let faultOfName: Verdict?
@@ -27,8 +29,8 @@ struct GroupTarget {
         let routes = faultOfName == nil ? path.servers.compactMap { $0.routes[topic] } : []
         queues = Set(routes.flatMap { QueueDerivation.subscribeQueues(of: topic, in: $0) }).sorted()
         isStatic = routes.contains { $0.topicQueueMappingByBroker?.isEmpty == false }
-        let sources = Set(queues.map(\.brokerName))
-        for broker in path.used.keys.sorted() where broker.id == 0 && sources.contains(broker.name) {
+        queuesByBroker = Dictionary(grouping: queues, by: \.brokerName)
+        for broker in path.used.keys.sorted() where broker.id == 0 && queuesByBroker[broker.name] != nil {
             groupsWithMaster.insert(broker.name)
             if path.losses[broker.address]?.stopsReading == true { continue }
             let canBeAsked =

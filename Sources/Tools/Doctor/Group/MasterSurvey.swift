@@ -37,8 +37,9 @@ struct MasterSurvey {
 
     /// Adds the tags of recent messages to the samples in which members filter by tag.
     func addTags(to samples: [GroupSample], _ done: @escaping ([GroupSample]) -> Void) {
+        let requests = zip(targets, samples).map { Self.tagRequests($0, $1) }
         atEachMaster { (address, parts, done: @escaping ([[CallResult]]) -> Void) in
-            dialer.askInTurn(address, lists: parts.map { Self.tagRequests($0, samples[$0.index]) }, done)
+            dialer.askInTurn(address, lists: parts.map { requests[$0.index][$0.broker] ?? [] }, done)
         } then: { results in
             var samples = samples
             for index in samples.indices {
@@ -102,9 +103,7 @@ struct MasterSurvey {
         at address: Address, _ parts: [Part], _ samples: [MasterSample], _ done: @escaping ([MasterSample]) -> Void
     ) {
         let denied = parts.indices.filter { samples[$0].isDenied }
-        let queues = parts.map { part in
-            Array(part.target.queues.filter { $0.brokerName == part.broker }.prefix(Self.requestLimit))
-        }
+        let queues = parts.map { Array($0.target.queuesByBroker[$0.broker, default: []].prefix(Self.requestLimit)) }
         let requests = denied.map { index in
             let group = parts[index].target.name
             let offsets = queues[index].flatMap {
@@ -121,16 +120,18 @@ struct MasterSurvey {
         }
     }
 
-    private static func tagRequests(_ part: Part, _ sample: GroupSample) -> [RemotingCommand] {
-        guard sample.answered.values.contains(where: { !$0.tags.isEmpty }) else { return [] }
-        let queues = part.target.queues.filter { sample[$0]?.stored ?? 0 > 0 }.prefix(tagSample.queues)
-        return queues.filter { $0.brokerName == part.broker }.map { queue in
+    /// By broker group.
+    private static func tagRequests(_ target: GroupTarget, _ sample: GroupSample) -> [String: [RemotingCommand]] {
+        guard sample.answered.values.contains(where: { !$0.tags.isEmpty }) else { return [:] }
+        let queues = target.queues.filter { sample[$0]?.stored ?? 0 > 0 }.prefix(tagSample.queues)
+        return queues.reduce(into: [:]) { requests, queue in
             let start = max(0, (sample[queue]?.stored ?? 0) - tagSample.messages)
             let fields: KeyValuePairs = [
                 "topic": queue.topic, "queueId": "\(queue.queueID)", "index": "\(start)",
                 "count": "\(tagSample.messages)",
             ]
-            return RemotingCommand(request: RequestCode.queryConsumeQueue, fields: fields)
+            requests[queue.brokerName, default: []].append(
+                RemotingCommand(request: RequestCode.queryConsumeQueue, fields: fields))
         }
     }
 }

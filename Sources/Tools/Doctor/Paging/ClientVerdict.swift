@@ -39,8 +39,9 @@ struct ClientVerdict {
         // Automatic creation is no excuse: running producers keep the topic's last route.
         guard let route = server.routes[topic] else { return server.missingRight(on: topic) == nil }
         let (targets, sources) = (route.targets(of: topic), route.queueDatas.filter(\.isReadable).map(\.brokerName))
+        let groups = Dictionary(grouping: ListedBroker.all(in: route.brokerDatas), by: \.name)
         func isLost(_ name: String) -> Bool {
-            let replicas = ListedBroker.all(in: route.brokerDatas.filter { $0.brokerName == name })
+            let replicas = groups[name] ?? []
             return (replicas.first { $0.id == 0 }.map { [$0] } ?? replicas).allSatisfy { !mayServe(topic, $0) }
         }
         if group == nil { return SendForecast(topic, at: server, path) >= .someFail || targets.allSatisfy(isLost) }

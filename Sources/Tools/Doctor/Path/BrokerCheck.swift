@@ -29,7 +29,7 @@ struct BrokerCheck {
         let problems = reports.first { $0.contains { $0.result == .failed } } ?? reports.first ?? []
         let own = verdict.remarking(problems.map { "a NameServer reports that \($0.text)" })
         // A repair ends with its commands, so it comes last.
-        let isRepair = path.mastersLacking(Set(topics)).contains(broker.name)
+        let isRepair = path.lostTopics[broker.name]?.isDisjoint(with: topics) == false
         let fixes = (isRepair ? problems + [own] : [own] + problems).compactMap(\.fix)
         return fixes.isEmpty ? own : .failed(own.text, fix: fixes.joined(separator: "; "))
     }

@@ -18,9 +18,10 @@ struct Departures {
     init(from route: TopicRouteData, _ state: TopicState?, lost: [NodeStatus.Lost]) {
         known = state?.obstacleKinds?.filter { $0.obstacle == .excluded }.map(\.broker) ?? []
         if let groups = state?.groups {
-            known += lost.map(\.name).filter(groups.contains)
+            known += lost.map(\.name).filter(Set(groups).contains)
         } else {
-            possible = lost.filter { gone in route.brokerDatas.contains { $0.cluster == gone.cluster } }.map(\.name)
+            let clusters = Set(route.brokerDatas.map(\.cluster))
+            possible = lost.filter { gone in clusters.contains { $0 == gone.cluster } }.map(\.name)
         }
     }
 

@@ -10,14 +10,30 @@ struct NodeProblems {
     private let port: UInt16
     private let model: ClusterModel
     /// The groups to which its routes lead no sends. A master that has only failed a probe still gets them.
-    let closedGroups: [String]
+    let closedGroups: Set<String>
+    /// The lost masters of the groups that have no other broker.
+    let lostGroups: [NodeStatus.Lost]
+    private let drained: Set<String>
+    /// The brokers' own addresses, by `ListedBroker.label`.
+    private let addresses: [String: String]
+    /// These two are by subject. The second has the indices of the critical findings.
+    private let contests: [String: [ClusterDifference]]
+    private let critical: [String: [Int]]
 
     init(_ status: NodeStatus, at address: Address) {
         var reading = NodeReading(name: "\(address)", address: address)
         reading.status = status
         self.reading = reading
-        closedGroups = reading.obstacles.filter { $0.obstacle != .masterFailed }.map(\.broker)
-        (self.status, port, model) = (status, address.port, ClusterModel(cluster: "", readings: [reading]))
+        closedGroups = Set(reading.obstacles.filter { $0.obstacle != .masterFailed }.map(\.broker))
+        let (model, names) = (ClusterModel(cluster: "", readings: [reading]), Set(status.brokers.map(\.name)))
+        (self.status, port, self.model) = (status, address.port, model)
+        lostGroups = (status.lost ?? []).filter { $0.id == 0 && !names.contains($0.name) }
+        drained = Set((status.drained ?? []).map(\.name))
+        addresses = Dictionary(status.brokers.map { ("\($0.name):\($0.id)", $0.address) }) { first, _ in first }
+        contests = Dictionary(grouping: model.differences.filter { $0.kind == .duplicateID }, by: \.subject)
+        critical = Dictionary(grouping: model.findings.indices.filter { model.findings[$0].level == .critical }) {
+            model.findings[$0].subject
+        }
     }
 
     /// The brokers of the cluster whose registrations the node refuses, as one problem.
@@ -25,12 +41,7 @@ struct NodeProblems {
         ProblemGroup.all(model.findings.filter { $0.kind == .refusedBroker }).first
     }
 
-    func isDrained(_ group: String) -> Bool { status.drained?.contains { $0.name == group } == true }
-
-    /// The lost masters of the groups that have no other broker.
-    var lostGroups: [NodeStatus.Lost] {
-        (status.lost ?? []).filter { lost in lost.id == 0 && !status.brokers.contains { $0.name == lost.name } }
-    }
+    func isDrained(_ group: String) -> Bool { drained.contains(group) }
 
     /// An outage is no failure here. It may concern only the node's probes, and other steps test this client.
     ///
@@ -39,26 +50,28 @@ struct NodeProblems {
     ///   - diagnosis: that of all nodes. An outage is left out if it shows that the node is cut off from the master.
     func verdicts(on broker: ListedBroker, topics: [String], _ diagnosis: Diagnosis?) -> [Verdict] {
         let role = "A slave also needs brokerRole=SLAVE, or it registers with id 0 whatever its brokerId"
-        let contests = model.differences.filter {
-            $0.kind == .duplicateID && broker.id == 0 && $0.subject == broker.label
-        }
+        let contests = broker.id == 0 ? contests[broker.label] ?? [] : []
         let isCutOff = diagnosis?.brokenPart(from: broker.name, to: [reading.name])?.state.isCutOff == true
-        let findings = model.findings.filter {
+        let findings = findings(about: broker).filter {
             $0.kind != .topicOutage
                 || !isCutOff && (topics.isEmpty || $0.members?.contains(where: topics.contains) == true)
         }
         return contests.map { .failed($0.text, fix: "\($0.advice). \(role)") }
-            + findings.filter { $0.level == .critical && concerns($0, broker) }.map {
-                $0.kind == .topicOutage ? .ok($0.text) : .failed($0.text, fix: $0.advice)
-            }
+            + findings.map { $0.kind == .topicOutage ? .ok($0.text) : .failed($0.text, fix: $0.advice) }
     }
 
-    private func concerns(_ finding: ClusterFinding, _ broker: ListedBroker) -> Bool {
-        let own = status.brokers.first { $0.name == broker.name && $0.id == broker.id }?.address ?? broker.address
+    /// The critical ones, in the node's order.
+    private func findings(about broker: ListedBroker) -> [ClusterFinding] {
+        let own = addresses[broker.label] ?? broker.address
+        let subjects = [broker.label, own] + (broker.id == 0 ? [broker.name] : [])
+        let indices = Set(subjects + (status.views ?? []).map { "view \($0.name)" }).flatMap { critical[$0] ?? [] }
+        return indices.sorted().map { model.findings[$0] }.filter { concerns($0, broker, at: own) }
+    }
+
+    /// - Parameter finding: about the broker itself, or about a view.
+    private func concerns(_ finding: ClusterFinding, _ broker: ListedBroker, at own: String) -> Bool {
         let views = status.views ?? []
-        guard let view = views.first(where: { finding.subject == "view \($0.name)" }) else {
-            return [broker.label, own].contains(finding.subject) || finding.subject == broker.name && broker.id == 0
-        }
+        guard let view = views.first(where: { finding.subject == "view \($0.name)" }) else { return true }
         // Behind a NAT, only the mapped address shows that the client uses a view.
         guard view.port == port || views.count == 1 && own != broker.address else { return false }
         return finding.members?.contains(broker.name)

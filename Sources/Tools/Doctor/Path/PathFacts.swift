@@ -28,6 +28,10 @@ struct PathFacts {
     var configs: [String: TopicConfig] = [:]
     /// The brokers that the client would use, each with the topics that it should have.
     private(set) var used: [ListedBroker: Set<String>] = [:]
+    /// Their names, by advertised address.
+    private var usedNames: [String: Set<String>] = [:]
+    /// The masters that answer without topics that a route lists there, and those topics; by broker group.
+    private(set) var lostTopics: [String: Set<String>] = [:]
     /// These three are by advertised address.
     private(set) var brokers: [String: BrokerFacts] = [:]
     private(set) var disks: [String: DiskReport] = [:]
@@ -55,6 +59,17 @@ struct PathFacts {
         disks = findings.compactMapValues(\.disk)
         losses = findings.mapValues(\.loss)
         for broker in used.keys { fullDisks.take(disks[broker.address], of: broker) }
+        findLostTopics()
+    }
+
+    private mutating func findLostTopics() {
+        for (master, routed) in used where master.id == 0 {
+            guard case .answers(let answers) = brokers[master.address], !answers.isOther(than: master.name) else {
+                continue
+            }
+            let lost = answers.missingTopics.intersection(routed)
+            if !lost.isEmpty { lostTopics[master.name, default: []].formUnion(lost) }
+        }
     }
 
     mutating func take(_ outcomes: [ListedBroker: SendTrial.Outcome]) {
@@ -89,9 +104,8 @@ struct PathFacts {
             Question.fault(ofTopic: name) == nil && !name.hasPrefix("%") && !topics.contains(name)
         }
         if isUsable(master.name) { return master.name }
-        let listings: [BrokerData] = servers.flatMap { ($0.groups ?? []) + $0.routes.values.flatMap(\.brokerDatas) }
-        let own = listings.filter { $0.brokerName == master.name && $0.brokerAddrs[0] == master.address }
-        return own.map(\.cluster).filter(isUsable).min()
+        let roles = servers.flatMap { $0.roles(of: master) }
+        return roles.filter { $0.id == 0 }.map(\.cluster).filter(isUsable).min()
     }
 
     /// Whether the test message has failed at a master that is not hung.
@@ -109,9 +123,11 @@ struct PathFacts {
             servers.map { $0.about(question.topics + [Examination.defaultTopic]) }, [question], fullDisks: fullDisks)
         (part.disks, part.losses, part.unready, part.isSending) = (disks, losses, unready, isSending)
         if question.group == nil {
-            (part.sends, part.firstSends) = (sends.filter { part.used[$0.key] != nil }, firstSends)
+            for broker in part.used.keys { part.sends[broker] = sends[broker] }
+            part.firstSends = firstSends
         }
         for broker in part.used.keys { part.brokers[broker.address] = brokers[broker.address]?.about(question.topics) }
+        part.findLostTopics()
         (part.configs, part.diagnosis) = (configs, diagnosis)
         return part
     }
@@ -126,7 +142,10 @@ struct PathFacts {
     }
 
     private mutating func use(_ groups: [BrokerData], for topics: [String]) {
-        for broker in ListedBroker.all(in: groups) { used[broker, default: []].formUnion(topics) }
+        for broker in ListedBroker.all(in: groups) {
+            used[broker, default: []].formUnion(topics)
+            usedNames[broker.address, default: []].insert(broker.name)
+        }
     }
 
     /// Whether its address has answered with its name.
@@ -143,7 +162,7 @@ struct PathFacts {
             return true
         }
         return brokers[broker.address] == .isProxy
-            || servers.contains { $0.state == .isProxy && $0.names(at: broker.address).contains(broker.name) }
+            || servers.contains { $0.state == .isProxy && !$0.roles(of: broker).isEmpty }
     }
 
     /// The other groups at its address. If it has answered there, a group that the client does not use is no obstacle.
@@ -151,22 +170,23 @@ struct PathFacts {
         if isBehindProxy(broker) { return [] }
         let names =
             isIdentified(broker)
-            ? used.keys.filter { $0.address == broker.address }.map(\.name)
-            : servers.flatMap { $0.names(at: broker.address) }
-        return Set(names).subtracting([broker.name]).sorted()
+            ? usedNames[broker.address] ?? []
+            : Set(servers.flatMap { [$0.routed, $0.listed] }.flatMap { $0[broker.address].keys })
+        return names.subtracting([broker.name]).sorted()
     }
 }
 
 extension ServerFacts {
     fileprivate func about(_ topics: [String]) -> ServerFacts {
-        var part = self
-        (part.lookups, part.routes) = ([:], [:])
-        for topic in topics { (part.lookups[topic], part.routes[topic]) = (lookups[topic], routes[topic]) }
+        var (part, own) = (self, [String: TopicRouteData]())
+        part.lookups = [:]
+        for topic in topics { (part.lookups[topic], own[topic]) = (lookups[topic], routes[topic]) }
+        part.routes = own
         return part
     }
 
-    fileprivate func names(at address: String) -> [String] {
-        ((groups ?? []) + routes.values.flatMap(\.brokerDatas)).filter { $0.brokerAddrs.values.contains(address) }
-            .map(\.brokerName)
+    /// What it lists under the broker's name and address.
+    fileprivate func roles(of broker: ListedBroker) -> [AddressIndex.Role] {
+        [routed, listed].flatMap { $0[broker.address][broker.name] ?? [] }
     }
 }

@@ -99,7 +99,7 @@ struct RouteCheck {
 
     /// Why a NameServer lacks queues that another one has on these groups.
     private func suspect(forQueuesOf groups: [String], missingAt server: ServerFacts) -> Suspect {
-        let empty = path.mastersLacking([topic]).filter(groups.contains)
+        let empty = path.mastersLacking([topic]).filter(Set(groups).contains)
         if !empty.isEmpty { return stores(empty) }
         return path.suspect(forMastersOf: groups, missingAt: server)
     }
@@ -117,11 +117,12 @@ struct RouteCheck {
     /// Leaves out what is meant to differ: the address of each proxy, and a node's own read-only mark, as after a failed link.
     private func relevantParts(of route: TopicRouteData) -> Set<String> {
         let sources = route.queueDatas.filter(\.isReadable)
+        let readable = Set(sources.map(\.brokerName))
         let brokers = ListedBroker.all(in: route.brokerDatas)
-            .filter { broker in !isForReading || broker.id == 0 && sources.contains { $0.brokerName == broker.name } }
+            .filter { !isForReading || $0.id == 0 && readable.contains($0.name) }
             .map { "\($0.label) \(path.isBehindProxy($0) ? "" : $0.address)" }
         if isForReading { return Set(brokers + sources.map { "\($0.brokerName) \($0.readQueueNums)" }) }
-        let marked = servers.flatMap { $0.groups(of: topic, with: [.cutOff, .autoDrained]) }
+        let marked = Set(servers.flatMap { $0.groups(of: topic, with: [.cutOff, .autoDrained]) })
         let queues = route.queueDatas.map {
             let permission = marked.contains($0.brokerName) ? $0.perm | PermissionBits.write : $0.perm
             return "\($0.brokerName) \($0.readQueueNums) \($0.writeQueueNums) \(permission)"
@@ -157,7 +158,8 @@ struct RouteCheck {
     private func judgeReading(_ route: TopicRouteData, _ server: ServerFacts) -> Verdict {
         if let failure = Self.unreadQueues(of: topic, in: route, nameServers: path.nameServers) { return failure }
         let sources = route.queueDatas.filter(\.isReadable).map(\.brokerName)
-        let stopped = sources.filter { route.master(of: $0) == nil }
+        let masters = route.masters
+        let stopped = sources.filter { masters[$0] == nil }
         let masterless = stopped.filter { !server.hasDrained($0) }
         if masterless.isEmpty {
             return .ok("consumers read from \(listed(sources))")
@@ -170,13 +172,13 @@ struct RouteCheck {
 
     private func judgeWriting(_ route: TopicRouteData, _ server: ServerFacts) -> Verdict {
         let targets = route.targets(of: topic)
-        let wanted = route.queueDatas.filter { $0.perm & PermissionBits.write != 0 }.map(\.brokerName)
+        let wanted = Set(route.queueDatas.filter { $0.perm & PermissionBits.write != 0 }.map(\.brokerName))
         // An orderTopicConf can list a group whose master runs without the topic.
         let empty = route.unroutedTargets(of: topic).filter { name in
             servers.contains { $0.groups?.contains { $0.brokerName == name && $0.brokerAddrs[0] != nil } == true }
                 && !servers.contains { $0.routes[topic]?.queueDatas.contains { $0.brokerName == name } == true }
         }.sorted()
-        let masterless = Set(wanted + targets).filter { route.master(of: $0) == nil }.subtracting(empty).sorted()
+        let masterless = wanted.union(targets).subtracting(route.masters.keys).subtracting(empty).sorted()
         let readOnly = Set(route.queueDatas.map(\.brokerName)).subtracting(targets + masterless).sorted()
         var obstacles = server.reasons[topic]?.obstacles ?? []
         if obstacles.isEmpty {
@@ -188,7 +190,9 @@ struct RouteCheck {
         // Where a slave acts as master, only the node knows that the group is not meant to be read-only.
         let stopped = masterless + server.groups(of: topic, with: [.noMaster])
         // Producers of an ordered topic ignore a drain.
-        if stopped.contains(where: { !server.hasDrained($0) || targets.isEmpty || targets.contains($0) }) {
+        if stopped.contains(where: { !server.hasDrained($0) || targets.isEmpty })
+            || !Set(stopped).isDisjoint(with: targets)
+        {
             return .failed(text, blaming: suspect(forQueuesOf: Set(stopped).sorted(), missingAt: server))
         }
         if !empty.isEmpty { return .failed(text, blaming: stores(empty)) }

@@ -72,10 +72,7 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
     /// For a producer that asks this server. Without a topic, it is for one that all masters have.
     init(_ topic: String?, at server: ServerFacts, _ path: PathFacts) {
         func through(_ route: TopicRouteData) -> SendForecast {
-            let masters = route.targets(of: topic ?? "").map { name in
-                route.master(of: name).map { ListedBroker(name: name, id: 0, address: $0) }
-            }
-            return SendForecast(topic, masters: masters, path)
+            SendForecast(topic, masters: route.targetMasters(of: topic ?? ""), path)
         }
         if server.isUnverified {
             self = .unknown
@@ -98,16 +95,12 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
 extension ServerFacts {
     /// The masters that its route sends producers to. Without a topic, it is for one that all masters have.
     func writableMasters(of topic: String?) -> [ListedBroker] {
-        if let topic {
-            guard let route = routes[topic] else { return [] }
-            return route.targets(of: topic).compactMap { name in
-                route.master(of: name).map { ListedBroker(name: name, id: 0, address: $0) }
-            }
-        }
+        if let topic { return routes[topic]?.targetMasters(of: topic).compactMap { $0 } ?? [] }
         let masters = ListedBroker.all(in: groups ?? routes[Examination.defaultTopic]?.brokerDatas ?? []).filter {
             $0.id == 0
         }
-        let open = masters.filter { !isClosed($0.name) }
+        let closed = closedGroups
+        let open = masters.filter { !closed.contains($0.name) }
         // A node ignores a drain that would leave a topic without a master.
         return open.isEmpty ? masters : open
     }
@@ -117,11 +110,11 @@ extension ServerFacts {
         lookups[topic ?? Examination.defaultTopic].map { $0.isNotReady || $0.hasLostAllBrokers } ?? false
     }
 
-    /// Whether a group is known to be drained or read-only as a whole. Apache's NameServer shows that only in a route.
-    private func isClosed(_ group: String) -> Bool {
-        if let problems = problems?.value { return problems.closedGroups.contains(group) }
-        let queues = routes[Examination.defaultTopic]?.queueDatas.first { $0.brokerName == group }
-        return queues.map { $0.perm & PermissionBits.write == 0 } ?? false
+    /// The groups that are known to be drained or read-only as a whole. Apache's NameServer shows that only in a route.
+    private var closedGroups: Set<String> {
+        if let problems = problems?.value { return problems.closedGroups }
+        let queues = routes[Examination.defaultTopic]?.queueDatas ?? []
+        return Set(queues.filter { $0.perm & PermissionBits.write == 0 }.map(\.brokerName))
     }
 
     /// The refusal of a lookup by a valid account.
@@ -150,5 +143,17 @@ extension TopicRouteData {
         orderTopicConf == nil ? [] : Set(targets(of: topic)).subtracting(queueDatas.map(\.brokerName))
     }
 
+    /// The master of each of `targets`; nil for a group without one.
+    func targetMasters(of topic: String) -> [ListedBroker?] {
+        let masters = masters
+        return targets(of: topic).map { name in masters[name].map { ListedBroker(name: name, id: 0, address: $0) } }
+    }
+
+    /// Their addresses, by broker group.
+    var masters: [String: String] {
+        Dictionary(brokerDatas.map { ($0.brokerName, $0.brokerAddrs[0]) }) { first, _ in first }.compactMapValues { $0 }
+    }
+
+    /// For one group. It reads the whole route, so use `masters` for several.
     func master(of group: String) -> String? { brokerDatas.first { $0.brokerName == group }?.brokerAddrs[0] }
 }

@@ -12,20 +12,28 @@ struct ServerFacts {
     }
 
     var address: Address
-    var state = State.answers
+    var state: State
     /// The answers to the lookups, that of `Examination.defaultTopic` included.
     var lookups: [String: CallResult] = [:]
-    var routes: [String: TopicRouteData] = [:]
+    var routes: [String: TopicRouteData] = [:] {
+        didSet { routed = AddressIndex(routes.values.flatMap(\.brokerDatas)) }
+    }
     /// What a Hearsay node says about the topics that do not fully work.
     var reasons: [String: TopicState] = [:]
     /// All its topics, if a few were missing.
     var topics: [String] = []
     /// All its broker groups, if it was asked for them and lists them.
-    var groups: [BrokerData]?
+    var groups: [BrokerData]? {
+        didSet { listed = AddressIndex(groups ?? []) }
+    }
+    /// The brokers of `routes`, and those of `groups`.
+    private(set) var routed = AddressIndex(), listed = AddressIndex()
     /// Nil unless it may be a Hearsay node.
     var problems: Answer<NodeProblems>?
     /// By topic that a group reads. Only a Hearsay node reports them.
     var departures: [String: Departures] = [:]
+
+    init(address: Address, state: State) { (self.address, self.state) = (address, state) }
 
     var givesRoutes: Bool { state == .answers || state == .isProxy }
     var isUnverified: Bool { if case .fails(.unverified) = state { true } else { false } }

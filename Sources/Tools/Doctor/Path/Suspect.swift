@@ -51,17 +51,12 @@ enum Suspect: Hashable {
 extension PathFacts {
     /// The masters that answer without one of these topics, although a route lists it there. Sorted.
     func mastersLacking(_ topics: Set<String>) -> [String] {
-        let lacking = used.filter { master, routed in
-            guard master.id == 0, case .answers(let answers) = brokers[master.address] else { return false }
-            return !answers.isOther(than: master.name)
-                && !answers.missingTopics.isDisjoint(with: routed.intersection(topics))
-        }
-        return Set(lacking.keys.map(\.name)).sorted()
+        lostTopics.filter { !$1.isDisjoint(with: topics) }.keys.sorted()
     }
 
     /// The advice for groups whose masters run without these topics.
     func repair(of topics: Set<String>, at groups: [String]) -> String {
-        let lost = Set(groups + mastersLacking(topics)).sorted()
+        let lost = Set(groups + mastersLacking(topics))
         let spreads = topics.allSatisfy { topic in
             let routes = servers.compactMap { $0.routes[topic] }
             let kept = routes.map { $0.queueDatas.filter { !lost.contains($0.brokerName) } }
@@ -70,7 +65,7 @@ extension PathFacts {
                 && routes.allSatisfy { $0.orderTopicConf == nil }
                 && configs[topic].map { !$0.order && $0.attributesAgainstSpread.isEmpty } != false
         }
-        var repair = StoreRepair(lost, topics: topics.sorted(), spreads: spreads)
+        var repair = StoreRepair(lost.sorted(), topics: topics.sorted(), spreads: spreads)
         let listings = servers.flatMap { ($0.groups ?? []) + $0.routes.values.flatMap(\.brokerDatas) }
         (repair.cluster, repair.nameServers) = (listings.first { groups.contains($0.brokerName) }?.cluster, nameServers)
         repair.slaves = ListedBroker.all(in: listings).filter { lost.contains($0.name) && $0.id != 0 }.map {
@@ -98,10 +93,8 @@ extension PathFacts {
     /// that is known about Apache's NameServers.
     func suspect(forMastersOf groups: [String], missingAt server: ServerFacts) -> Suspect {
         if let copied = copiedNames(among: groups) { return copied }
-        let down = groups.filter { name in
-            diagnosis?.state(ofMasterOf: name).isAlive != true
-                && !used.keys.contains { $0.name == name && $0.id == 0 && isRunning($0, besides: server) }
-        }
+        let running = Set(used.keys.filter { $0.id == 0 && isRunning($0, besides: server) }.map(\.name))
+        let down = groups.filter { diagnosis?.state(ofMasterOf: $0).isAlive != true && !running.contains($0) }
         guard down.isEmpty else {
             let failed = down.filter { diagnosis?.state(ofMasterOf: $0) != .outOfSight }
             return failed.isEmpty ? .outOfSight(down) : .masters(failed)
@@ -121,14 +114,10 @@ extension PathFacts {
 
     private func isRunning(_ master: ListedBroker, besides server: ServerFacts) -> Bool {
         // A slave that acts as master has id 0 too.
-        let isSlave = servers.contains { other in
-            other.routes.values.contains { route in
-                route.brokerDatas.contains { $0.brokerAddrs.contains { $0 != 0 && $1 == master.address } }
-            }
-        }
-        let isActing = server.routes.values.contains { $0.master(of: master.name) == master.address }
+        lazy var isSlave = servers.contains { $0.routed[master.address].values.joined().contains { $0.id != 0 } }
+        let isActing = server.routed[master.address][master.name]?.contains { $0.id == 0 } == true
         return switch brokers[master.address] {
-        case .answers, .denies: !isSlave && !isActing
+        case .answers, .denies: !isActing && !isSlave
         case nil, .fails, .isProxy, .isNameServer: false
         }
     }
