@@ -40,7 +40,7 @@ package final class Replay {
 
     /// Events gone through in one turn of the loop.
     private static let turnLimit = 256
-    /// After a close or a oneway registration, for the server to hear of it before other connections go on: nothing tells us.
+    /// After a oneway registration or a close that can change later answers. No response shows when the server has seen those.
     private static let unansweredPause = Duration.milliseconds(20)
 
     /// How far it is.
@@ -57,6 +57,8 @@ package final class Replay {
     private var tallies: [Int32: ReplayTally] = [:]
     private var startedAt: Instant
     private var notBefore = Instant.zero
+    /// The end of the pause after a close. Further closes do not wait for it, so brokers that stop together share one pause.
+    private var afterClose = Instant.zero
     private var waitsUntil: Instant?
     private var hasReached = false
     private var isEnded = false
@@ -106,8 +108,8 @@ package final class Replay {
         defer { isAdvancing = false }
         for _ in 0..<Self.turnLimit {
             guard !isEnded, let event = event() else { return }
-            let now = platform.now
-            let due = max(dueTime(of: event), notBefore)
+            let (now, isClose) = (platform.now, event.kind == .closedByClient || event.kind == .closedByServer)
+            let due = max(dueTime(of: event), notBefore, isClose ? .zero : afterClose)
             if due > now { return timer.start(at: due) }
             guard take(event, now) else { return }
             current = nil
@@ -150,8 +152,8 @@ package final class Replay {
         case .closedByClient, .closedByServer:
             guard let connection = connections.removeValue(forKey: event.connection) else { break }
             forgetUnanswered(connection)
+            if connection.mayAffectOthers { afterClose = now + Self.unansweredPause }
             connection.close()
-            notBefore = now + Self.unansweredPause
         case .unreadable(let reason): report.note("connection \(event.connection) was not recorded: \(reason)")
         case .skipped(let count): report.note("\(count) records are missing because the recorder's disk was too slow")
         case .ended: break

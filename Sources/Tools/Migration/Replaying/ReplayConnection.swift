@@ -33,6 +33,8 @@ final class ReplayConnection {
     var onClosed: ((CloseReason) -> Void)?
     /// Whether answers may still come.
     private(set) var isOpen = true
+    /// Whether it has carried a broker's request, or a oneway request.
+    private var hasUnseenEffects = false
 
     private let id: UInt32
     private var stream: (any ByteStream)?
@@ -48,6 +50,8 @@ final class ReplayConnection {
     }
 
     func send(_ frame: [UInt8], _ command: RemotingCommand, recordedAt: UInt64, now: Instant) {
+        let ofBrokers = [RequestCode.registerBroker, RequestCode.queryDataVersion, RequestCode.brokerHeartbeat]
+        if command.isOneway || ofBrokers.contains(command.code) { hasUnseenEffects = true }
         if !command.isOneway {
             waiting[command.opaque, default: []].append(
                 Request(command: command, connection: id, recordedAt: recordedAt, sentAt: now))
@@ -66,6 +70,9 @@ final class ReplayConnection {
 
     /// Those that are not forgotten.
     var requests: [Request] { waiting.values.flatMap { $0 } }
+
+    /// Whether the server's answers to others may depend on its close, or on a request that the server has not confirmed.
+    var mayAffectOthers: Bool { hasUnseenEffects || requests.contains { $0.answer == nil } }
 
     func close() {
         isOpen = false
