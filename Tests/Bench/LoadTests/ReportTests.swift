@@ -1,4 +1,5 @@
 import Glibc
+import TestSupport
 import Testing
 
 @testable import Load
@@ -138,5 +139,59 @@ struct ReportTests {
             #expect(opened > 5 && picture.svg.split(separator: "<").filter { $0.hasPrefix("/text>") }.count == opened)
         }
         #expect(Plot.pictures([report([])], names: ["x"]).isEmpty)
+    }
+
+    @Test func everyRateOfASweepIsDrawn() {
+        let sweep = (1...8).map { step in
+            var point = measurement("a", rates: [1_000], cpu: nil)
+            point.pace = Double(100 * step)
+            return point
+        }
+        let pictures = Plot.pictures([report([sweep[0]]), report(sweep)], names: ["one", "two"])
+        #expect(pictures.map(\.name) == (1...8).map { "latency-\($0)" })
+        for (index, picture) in pictures.enumerated() {
+            #expect(picture.svg.contains("two: \(100 * (index + 1))/s due"))
+            // A file has the same colour in every chart.
+            #expect(picture.svg.contains(SeriesStyle.of(0).color) == (index == 0))
+        }
+    }
+
+    @Test func everyFigureIsDrawnWithTheValueThatCompareHas() throws {
+        var figures = [
+            LimitFigure("tail", Percentile(overall: 9, repetitions: Spread([1, 2, 12]))),
+            LimitFigure("rate", Spread([5]), "/s"), LimitFigure("growth", Spread([-3]), "B"),
+            LimitFigure("lost", Spread([.nan, .infinity]), "ms", detail: "2 WRONG: code 1"),
+            LimitFigure("tail", Spread([0]), "ms"),
+        ]
+        figures[1].bounds = Bounds(low: 5, high: .infinity)
+        var result = report([])
+        result.figures = figures
+        let pictures = Plot.pictures([result], names: ["one"])
+        try #require(pictures.map(\.name) == ["figures"])
+        for text in [
+            "9.00 ms", "at least 5.00/s", "-3.00 B", "- ms, WRONG responses", "2 of 2: tail", "0 ms",
+        ] {
+            #expect(pictures[0].svg.contains(">\(text)<"), "\(text)")
+        }
+        #expect(!pictures[0].svg.contains("='-"))
+    }
+
+    @Test func plotLeavesNoChartOfAnEarlierResult() throws {
+        let directory = TemporaryDirectory()
+        var (large, small) = (report(["a", "b"].map { measurement($0, rates: [1], cpu: nil) }), report([]))
+        large.measurements[0].capacityPerSecond = 2
+        small.figures = [LimitFigure("f", Spread([1]), "ms")]
+        try TextFile.write(directory.file("out/latency-mine.svg"), "")
+        for result in [large, small] {
+            try result.write(directory.file("a.json"))
+            let run = try NodeProcess(
+                ProductsDirectory.executable("hearsay-bench"),
+                arguments: ["plot", directory.file("a.json"), "-o", directory.file("out")])
+            #expect(try run.waitForExit(within: .seconds(120)) == .exit(0), "\(run.errorText)")
+        }
+        #expect(TextFile.names(in: directory.file("out"))?.sorted() == ["earlier", "figures.svg", "latency-mine.svg"])
+        #expect(
+            TextFile.names(in: directory.file("out/earlier/1"))?.sorted()
+                == ["latency-1.svg", "latency-2.svg", "throughput.svg"])
     }
 }

@@ -29,11 +29,16 @@ package enum TextFile {
     }
 
     /// Writes a result, and returns where the earlier one is now; see `ResultWriter.publish`.
-    package static func publish(_ files: [(name: String, text: String)], in directory: String) throws(LoadError)
-        -> String?
-    {
+    ///
+    /// - Parameter isEarlier: whether another file of the directory belongs to an earlier result.
+    package static func publish(
+        _ files: [(name: String, text: String)], in directory: String, isEarlier: (String) -> Bool = { _ in false }
+    ) throws(LoadError) -> String? {
+        let others = ResultWriter.names(in: directory).filter(isEarlier)
         let contents: [ResultWriter.File] = files.map { name, text in (name, { Array(text.utf8) }) }
-        do { return try ResultWriter.publish(contents, in: directory) } catch { throw LoadError(.machine, "\(error)") }
+        do { return try ResultWriter.publish(contents, in: directory, superseding: others) } catch {
+            throw LoadError(.machine, "\(error)")
+        }
     }
 
     /// Replaces a file.

@@ -10,7 +10,7 @@ struct LatencyPlot {
     /// The height of one entry of the legend, which has two lines.
     private static let legendHeight = 34.0
 
-    typealias Series = (name: String, server: String, measurement: Measurement)
+    typealias Series = (name: String, server: String, style: SeriesStyle, measurement: Measurement)
 
     private let title: String
     private let series: [Series]
@@ -57,8 +57,8 @@ struct LatencyPlot {
         canvas.text(plot.x + plot.width / 2, plot.y + plot.height + 40, "percentile", anchor: "middle")
         canvas.text(24, plot.y + plot.height / 2, "latency", anchor: "middle", turned: true)
         for (index, entry) in series.enumerated() {
-            draw(entry.measurement, SeriesStyle.of(index), x, y, &canvas)
-            legend(entry, SeriesStyle.of(index), 440 - 8 + Double(index) * Self.legendHeight, &canvas)
+            draw(entry.measurement, entry.style, x, y, &canvas)
+            legend(entry, entry.style, 440 - 8 + Double(index) * Self.legendHeight, &canvas)
         }
         return canvas.svg
     }

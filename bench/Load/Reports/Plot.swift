@@ -13,31 +13,57 @@ package enum Plot {
     /// Lines that can be told apart by colour, dashes and marks.
     package static let seriesLimit = 6
 
-    /// One latency picture for each workload, and one of the throughput of those that have one.
+    /// Whether `pictures` can give a file this name.
+    package static func isOwn(file name: String) -> Bool {
+        name.wholeMatch(of: /(latency-[0-9]+|throughput|figures)\.svg/) != nil
+    }
+
+    /// One latency picture for each measurement, one of the throughput of those that have one, and one of all figures.
     ///
     /// - Parameter names: one for each report, for the legend.
     package static func pictures(_ reports: [Report], names: [String]) -> [Picture] {
-        var workloads: [String] = []
-        for report in reports {
-            for measurement in report.measurements where !workloads.contains(measurement.name) {
-                workloads.append(measurement.name)
-            }
-        }
-        guard !workloads.isEmpty else { return [] }
+        let workloads = aligned(reports.map(\.measurements), by: \.name)
         var pictures = workloads.enumerated().map { index, workload in
-            let series = zip(names, reports).compactMap { name, report in
-                report.measurements.first { $0.name == workload }.map {
-                    (name: name, server: report.server, measurement: $0)
-                }
+            let series = workload.values.enumerated().compactMap { number, found -> LatencyPlot.Series? in
+                found.map { (names[number], reports[number].server, SeriesStyle.of(number), $0) }
             }
-            return Picture(name: "latency-\(index + 1)", svg: LatencyPlot(workload, series).svg)
+            return Picture(name: "latency-\(index + 1)", svg: LatencyPlot(workload.title, series).svg)
         }
-        let loaded = workloads.filter { name in
-            reports.contains { $0.measurements.contains { $0.name == name && $0.throughput != nil } }
+        let legend = zip(names, reports).map { "\($0): \($1.server.isEmpty ? "" : $1.server + "; ")\($1.versions)" }
+        func addBars(_ name: String, _ title: String, _ subtitle: String, isLimited: Bool, _ rows: [BarPlot.Row]) {
+            let subtitle = subtitle + (isLimited ? "; * \(GeneratorLoad.warning)" : "")
+            let plot = BarPlot(title: title, subtitle: subtitle, rows: rows, legend: legend)
+            if !rows.isEmpty { pictures.append(Picture(name: name, svg: plot.svg)) }
         }
-        guard !loaded.isEmpty else { return pictures }
-        pictures.append(Picture(name: "throughput", svg: RatePlot(loaded, zip(names, reports).map { ($0, $1) }).svg))
+        let loaded = workloads.filter { $0.values.contains { $0?.throughput != nil } }
+        addBars(
+            "throughput", "Answers per second at full load",
+            "Capacity, or median and range of the repetitions; each workload has its own scale",
+            isLimited: reports.contains { $0.measurements.contains(where: \.isGeneratorLimited) },
+            loaded.map { row in (row.title, row.values.map { $0.map(BarPlot.Bar.init) }) })
+        let figures = aligned(reports.map { $0.figures.map(CapacityResult.asRate) }, by: \.name)
+        addBars(
+            "figures", "Figures", "The result, and the range of the repetitions; each figure has its own scale",
+            isLimited: reports.contains { $0.figures.contains(where: \.isGeneratorLimited) },
+            figures.map { row in (row.title, row.values.map { $0.map(BarPlot.Bar.init) }) })
         return pictures
+    }
+
+    /// Puts the entries with one name side by side. A list may repeat a name, as a sweep over rates does: then the first ones
+    /// belong together, the second ones, and so on.
+    private static func aligned<Value>(_ lists: [[Value]], by name: (Value) -> String)
+        -> [(title: String, values: [Value?])]
+    {
+        let groups = lists.map { Dictionary(grouping: $0, by: name) }
+        return lists.joined().map(name).distinct.flatMap { name -> [(title: String, values: [Value?])] in
+            let count = groups.map { $0[name]?.count ?? 0 }.max() ?? 0
+            return (0..<count).map { index in
+                (
+                    count == 1 ? name : "\(index + 1) of \(count): \(name)",
+                    groups.map { $0[name]?.dropFirst(index).first }
+                )
+            }
+        }
     }
 }
 
