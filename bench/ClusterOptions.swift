@@ -75,8 +75,10 @@ struct ClusterOptions: ParsableArguments {
         guard pids.isEmpty || pids.count == addresses.count else {
             throw LoadError(.usage, "give one --pid for each of the \(addresses.count) servers, or none")
         }
-        for pid in pids { try refuseUnoptimised(process: pid) }
-        let server = try ServerUnderTest.running(at: addresses, processes: pids, pinning: pinning)
+        // Nothing is pinned before all processes are accepted.
+        let unpinned = try ServerUnderTest.running(at: addresses, processes: pids, pinning: nil)
+        for pid in unpinned.knownProcesses { try refuseUnoptimised(process: pid) }
+        let server = pinning == nil ? unpinned : try .running(at: addresses, processes: pids, pinning: pinning)
         server.onLeftovers = { writeLine(2, "hearsay-bench: \($0)") }
         Interruption.catchSignals()
         return server

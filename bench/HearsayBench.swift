@@ -29,6 +29,7 @@ extension Report {
         self.init(server: server?.readLabel() ?? "", command: programWords)
         (version, serverVersion) = (softwareVersion, server?.readVersion())
         serverCPUQuota = server?.cpuQuota
+        if let remarks = server?.processRemarks, !remarks.isEmpty { processRemarks = remarks }
     }
 
     /// The empty results of a command that starts nodes of this program by itself.

@@ -43,10 +43,11 @@ int machine_pin(int thread, int core) {
     return sched_setaffinity(thread, sizeof set, &set);
 }
 
-int machine_usable_cores(void) {
+int machine_may_use(int thread, int core) {
     cpu_set_t set;
-    // The call fails only on a host with more cores than the set can hold.
-    return sched_getaffinity(0, sizeof set, &set) == 0 ? CPU_COUNT(&set) : CPU_SETSIZE;
+    // The call fails for a thread that has ended, and on a host with more cores than the set can hold.
+    if (sched_getaffinity(thread, sizeof set, &set) != 0) return 1;
+    return core >= 0 && core < CPU_SETSIZE && CPU_ISSET(core, &set);
 }
 
 int machine_memory_file(void) { return memfd_create("hearsay-bench", MFD_CLOEXEC); }

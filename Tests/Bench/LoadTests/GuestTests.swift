@@ -64,16 +64,40 @@ import Testing
         #expect(try brokers(at: node) == 4 && first.ending == nil)
     }
 
-    @Test(.slow) func onlyThePidOfTheServerIsAccepted() throws {
+    @Test(.slow) func onlyThePidOfTheServerIsAcceptedWithoutAWarning() throws {
         let (node, other) = (try NameServerProcess(), try NameServerProcess())
         let idle = try NodeProcess("/bin/sleep", arguments: ["600"])
         let address = "127.0.0.1:\(node.port)"
-        #expect(try ServerUnderTest.running(at: address, process: node.process.pid).isJava == false)
-        for wrong in [idle.pid, other.process.pid] {
-            let error = #expect(throws: LoadError.self) { try ServerUnderTest.running(at: address, process: wrong) }
-            #expect(error?.description.contains("does not serve \(address)") == true)
-        }
+        let right = try ServerUnderTest.running(at: address, process: node.process.pid)
+        #expect(!right.isJava && right.processRemarks.isEmpty)
+        let error = #expect(throws: LoadError.self) { try ServerUnderTest.running(at: address, process: idle.pid) }
+        #expect(error?.description.contains("does not serve \(address)") == true)
+        let run = try bench(
+            "run hit --server \(address) --pid \(other.process.pid) --topics 2 --rate 50 --no-ceiling --repetitions 1 --seconds 0.1 --json A"
+        )
+        #expect(try run.waitForExit(within: .seconds(120)) == .exit(0), "\(run.errorText)")
+        let warning = "WARNING: process \(other.process.pid) (hearsay) does not listen at \(address)"
+        #expect(run.outputLines.joined(separator: " ").split(separator: " ").joined(separator: " ").contains(warning))
+        #expect(try Report.read(run.directory.file("A")).summary.contains(warning))
         withExtendedLifetime((idle, other)) {}
+    }
+
+    /// The listener is the child of a shell, as Java is of `mqnamesrv`. Nothing connects to these addresses.
+    @Test(arguments: [
+        ("127.0.0.1", "127.0.0.1", true), ("127.0.0.2", "127.0.0.1", false), ("0.0.0.0", "127.0.0.2", true),
+        ("0.0.0.0", "192.0.2.1", false),
+    ])
+    func theChildThatListensAtTheAddressIsMeasured(bound: String, given: String, isServer: Bool) throws {
+        let program =
+            "import os, socket; s = socket.create_server(('\(bound)', 0)); parent = os.getppid(); "
+            + "print(os.getpid(), s.getsockname()[1], flush=True)\nwhile os.getppid() == parent: __import__('time').sleep(.1)"
+        let shell = try NodeProcess("/bin/sh", arguments: ["-c", #"python3 -c "$0"; exit"#, program])
+        try #require(poll(within: .seconds(120)) { !shell.outputLines.isEmpty }, "\(shell.errorText)")
+        let words = shell.outputLines[0].split(separator: " ")
+        let (child, address) = (try #require(pid_t(words[0])), "\(given):\(words[1])")
+        let viaShell = try? ServerUnderTest.running(at: [address], processes: [shell.pid], pinning: nil)
+        #expect(viaShell?.knownProcesses == (isServer ? [child] : nil))
+        #expect(try ServerUnderTest.running(at: address, process: child).processRemarks.isEmpty == isServer)
     }
 
     @Test(arguments: [

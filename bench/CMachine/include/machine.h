@@ -27,8 +27,8 @@ void machine_sharpen_timers(void);
 // Pins one thread (0: the calling one) to one core; -1 and errno on failure.
 int machine_pin(int thread, int core);
 
-// The number of cores on which the calling thread may run.
-int machine_usable_cores(void);
+// Whether a thread (0: the calling one) may run on this core; also if that cannot be read.
+int machine_may_use(int thread, int core);
 
 // Lets a socket that is bound to an address choose its port only when it connects, so that ports can be shared.
 int machine_bind_without_port(int socket);

@@ -1,4 +1,3 @@
-import CMachine
 import Glibc
 
 /// Nodes and threads of the load generator that have fewer cores on this host than they can use.
@@ -17,15 +16,17 @@ struct SharedHost: Equatable {
         if nodes + generators <= self.cores { return nil }
     }
 
-    /// Returns nil also for a server on another host. Call it before this thread is pinned.
+    /// Returns nil also for a server on another host.
     init?(of server: ServerUnderTest, generators: Int, pinning: Pinning?) {
         let local = ([server.address] + server.others).count { (try? Endpoint($0))?.loopbackSource != nil }
         let nodes = max(local, server.processes.count)
         guard nodes > 0 else { return nil }
         // A running server has its own affinity, and is pinned only if its pid is known.
+        let known = server.isStartedHere ? [] : server.knownProcesses
+        let cores = known.reduce(Pinning.ownCores) { $0.union(Pinning.cores(of: $1)) }.count
         self.init(
             nodes: nodes, generators: generators,
-            cores: server.isStartedHere ? Int(machine_usable_cores()) : sysconf(Int32(_SC_NPROCESSORS_ONLN)),
+            cores: server.isStartedHere || !known.isEmpty ? cores : sysconf(Int32(_SC_NPROCESSORS_ONLN)),
             pinning: server.process == nil ? nil : pinning, isStartedHere: server.isStartedHere)
     }
 

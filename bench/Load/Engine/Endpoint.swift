@@ -42,6 +42,32 @@ struct Endpoint {
         }
     }
 
+    /// The 4 or 16 bytes of its IP address.
+    var hostBytes: [UInt8] {
+        withUnsafeBytes(of: storage) { bytes in
+            Int32(storage.ss_family) == AF_INET
+                ? withUnsafeBytes(of: bytes.load(as: sockaddr_in.self).sin_addr) { [UInt8]($0) }
+                : withUnsafeBytes(of: bytes.load(as: sockaddr_in6.self).sin6_addr) { [UInt8]($0) }
+        }
+    }
+
+    /// Whether its IP address is one of this host.
+    var isLocal: Bool {
+        var first: UnsafeMutablePointer<ifaddrs>?
+        guard loopbackSource == nil, getifaddrs(&first) == 0, let first else { return loopbackSource != nil }
+        defer { freeifaddrs(first) }
+        let host = hostBytes
+        let offset =
+            host.count == 4
+            ? MemoryLayout<sockaddr_in>.offset(of: \.sin_addr) : MemoryLayout<sockaddr_in6>.offset(of: \.sin6_addr)
+        return sequence(first: first) { $0.pointee.ifa_next }.contains {
+            guard let own = $0.pointee.ifa_addr, own.pointee.sa_family == storage.ss_family, let offset else {
+                return false
+            }
+            return memcmp(UnsafeRawPointer(own) + offset, host, host.count) == 0
+        }
+    }
+
     /// A non-blocking connected socket.
     ///
     /// - Parameters:

@@ -21,7 +21,7 @@ package struct MachineFacts: Hashable, Codable, Sendable {
         uname(&name)
         return MachineFacts(
             processor: processorName(in: TextFile.read("/proc/cpuinfo", limit: 65_536)),
-            cores: sysconf(Int32(_SC_NPROCESSORS_ONLN)),
+            cores: Pinning.ownCores.count,
             system: "\(text(&name.sysname)) \(text(&name.release)) \(text(&name.machine))", loadAverage: loadAverage,
             date: now, cpuQuota: CPUQuota.own?.cores)
     }

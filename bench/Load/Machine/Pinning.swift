@@ -21,6 +21,14 @@ package struct Pinning: Hashable, Sendable {
         self.init(server: server, load: load)
     }
 
+    /// The cores that this program may use, before it has pinned anything.
+    static let ownCores = cores(of: 0)
+
+    /// The cores that the main thread of a process may use, as `taskset` or a container's cpuset has limited them.
+    static func cores(of process: pid_t) -> Set<Int> {
+        Set((0..<sysconf(Int32(_SC_NPROCESSORS_CONF))).filter { machine_may_use(process, Int32($0)) != 0 })
+    }
+
     /// Pins every thread that the process has now; those it starts later inherit it from their parent thread.
     static func pin(process: pid_t, to core: Int) throws(LoadError) {
         guard let folder = opendir("/proc/\(process)/task") else {
@@ -43,6 +51,8 @@ package struct Pinning: Hashable, Sendable {
     package func pinLoad() throws(LoadError) { try Self.pinThisThread(to: load) }
 
     static func pinThisThread(to core: Int) throws(LoadError) {
+        // It must be read while the thread still has all its cores.
+        _ = ownCores
         guard machine_pin(0, Int32(core)) == 0 else {
             throw LoadError(.machine, "pin the load to core \(core): \(String(cString: strerror(errno)))")
         }

@@ -17,6 +17,8 @@ package struct Report: Codable, Sendable {
     package var serverVersion: String?
     /// The smallest CPU quota of a running server's processes, in cores; nil if there is none, or their pids are unknown.
     package var serverCPUQuota: Double?
+    /// A sentence for each given pid that does not listen at its server's address; nil if there is none.
+    package var processRemarks: [String]?
     /// Of `run`.
     package var measurements: [Measurement] = []
     /// Of `limits` and `micro`.
@@ -30,15 +32,15 @@ package struct Report: Codable, Sendable {
 
     /// For people: whom, when and where.
     package var summary: String {
-        "\(server.isEmpty ? "" : server + ", ")\(machine.date), \(machine.processor), \(machine.cores) cores, load average \(machine.loadAverage); \(conditions)"
+        "\(server.isEmpty ? "" : server + ", ")\(machine.date), \(machine.processor), \(machine.cores) core\(machine.cores == 1 ? "" : "s"), load average \(machine.loadAverage); \(conditions)"
     }
 
-    /// For people: `versions`, and any CPU quota.
+    /// For people: `versions`, any CPU quota, and `processRemarks`.
     package var conditions: String {
         let quotas = [("the benchmark", machine.cpuQuota), ("the server", serverCPUQuota)].compactMap { name, cores in
             cores.map { "\(name) has \(CPUQuota.text($0))" }
         }
-        return ([versions] + quotas).joined(separator: "; ")
+        return ([versions] + quotas + (processRemarks ?? [])).joined(separator: "; ")
     }
 
     /// For people: which versions were measured, and measured with.

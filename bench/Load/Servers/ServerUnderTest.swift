@@ -32,7 +32,11 @@ package final class ServerUnderTest {
     /// See `Report.serverCPUQuota`.
     package var cpuQuota: Double? { isStartedHere ? nil : knownProcesses.compactMap { CPUQuota(of: $0)?.cores }.min() }
 
-    private var knownProcesses: [pid_t] { processes.isEmpty ? process.map { [$0] } ?? [] : processes }
+    /// One for each node, or none.
+    package var knownProcesses: [pid_t] { processes.isEmpty ? process.map { [$0] } ?? [] : processes }
+
+    /// See `Report.processRemarks`.
+    package private(set) var processRemarks: [String] = []
 
     /// Gets a sentence for each node that may keep brokers of the benchmark.
     package var onLeftovers: (String) -> Void = { _ in }
@@ -73,10 +77,12 @@ package final class ServerUnderTest {
         if let process, ServerUsage.read(process) == nil {
             throw LoadError(.usage, "process \(process) does not exist, or this user may not inspect it")
         }
-        if let process { try ServerProcess(id: process).check(serves: address) }
-        if let process, let pinning { try Pinning.pin(process: process, to: pinning.server) }
-        return ServerUnderTest(
-            address: address, label: text, process: process, startMilliseconds: nil, children: [], folder: nil)
+        let found = try process.map { id throws(LoadError) in try ServerProcess(id: id).server(at: address) }
+        if let found, let pinning { try Pinning.pin(process: found.id, to: pinning.server) }
+        let server = ServerUnderTest(
+            address: address, label: text, process: found?.id, startMilliseconds: nil, children: [], folder: nil)
+        if let remark = found?.remark { server.processRemarks = [remark] }
+        return server
     }
 
     /// The nodes of a cluster that runs already, with the process of each or of none.
@@ -88,9 +94,10 @@ package final class ServerUnderTest {
             nodes.append(try running(at: text, process: processes.dropFirst(index).first, pinning: pinning))
         }
         let cluster = ServerUnderTest(
-            address: nodes[0].address, label: texts.joined(separator: ";"), process: processes.first,
+            address: nodes[0].address, label: texts.joined(separator: ";"), process: nodes[0].process,
             startMilliseconds: nil, children: [], folder: nil)
-        (cluster.others, cluster.processes) = (nodes.dropFirst().map(\.address), processes)
+        (cluster.others, cluster.processes) = (nodes.dropFirst().map(\.address), nodes.compactMap(\.process))
+        cluster.processRemarks = nodes.flatMap(\.processRemarks)
         return cluster
     }
 
