@@ -89,7 +89,7 @@ struct PageViewTests {
         try page.wait(
             until: "!document.getElementById('why').open && document.querySelector('#route h3').textContent === 'B'")
 
-        try page.evaluate("location.hash = '#topic=%E0%A4%A'")
+        try page.evaluate("location.hash = '#unknown=%E0%A4%A'")
         try page.wait(for: "Overview", in: "nav [aria-current]")
         #expect(browser.complaints == [])
         withExtendedLifetime((nodes, held)) {}
@@ -167,7 +167,7 @@ struct PageViewTests {
         }
         let page = try open("#topics")
         try page.wait(for: 3, "#topic-list tbody tr")
-        #expect(try page.texts("#topic-list [data-title='Writable queues']") == ["8", "4", "0"])
+        #expect(try page.texts("#topic-list [data-title='Writable queues']") == ["0", "8", "4"])
         try page.wait(for: "no broker has registered this topic", in: "#topic-list td")
         try page.click(on: "#topic-list a[href='#topic=B']")
         try page.wait(for: "broker-1 is drained", in: "#route p")

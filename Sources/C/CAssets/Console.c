@@ -33,6 +33,9 @@ static const struct hearsay_asset assets[] = {
     {"language.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/language.js"
     , 0}},
+    {"live.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/live.js"
+    , 0}},
     {"matrix.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/matrix.js"
     , 0}},
@@ -50,6 +53,9 @@ static const struct hearsay_asset assets[] = {
     , 0}},
     {"page.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/page.js"
+    , 0}},
+    {"patch.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/patch.js"
     , 0}},
     {"picture-boxes.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/picture-boxes.js"

@@ -186,7 +186,7 @@ package struct NameServer: ~Copyable {
 
     /// GET_ROUTEINFO_BY_TOPIC (105), which clients send every 30 seconds for each topic (protocol.md 2.6, 2.7).
     private mutating func routeInfo(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
-        requestCounters.lookups += 1
+        if isCounted(header, arrival) { requestCounters.lookups += 1 }
         let name = header.field("topic")
         if mayRefuseLookups {
             let audience = Audience(view: arrival.caller.view, zone: header.wantedZone)
@@ -204,6 +204,13 @@ package struct NameServer: ~Copyable {
         responder.answerRoute(
             of: topic, header, arrival, awaited: serving.awaitedGroups, registry, keyValues, &callers, &requestCounters,
             &output)
+    }
+
+    /// Whether a lookup is traffic. Those of Hearsay's tools are not: an open console repeats hundreds of them.
+    @inline(__always)
+    private func isCounted(_ header: borrowing CommandHeader, _ arrival: Arrival) -> Bool {
+        if arrival.caller.slot != 0 { return true }
+        return header.field("hearsayInspects") == nil
     }
 
     /// GET_BROKER_MEMBER_GROUP (901).
@@ -229,7 +236,7 @@ package struct NameServer: ~Copyable {
     private mutating func missingRoute(
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter
     ) {
-        requestCounters.lookupMisses += 1
+        if isCounted(header, arrival) { requestCounters.lookupMisses += 1 }
         let topic = header.string("topic") ?? "null"
         if header.field("topic") != nil { noteMiss(topic, arrival, isRefused: false) }
         output.answer(

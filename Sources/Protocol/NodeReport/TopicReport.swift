@@ -62,7 +62,9 @@ package struct TopicReport: Codable, Hashable, Sendable {
     /// Topics in use that work at some masters, while their routes also lead sends to one that has failed (`unreachableTopics`) or
     /// no longer has them (`droppedTopics`).
     package var partialOutages: [Outage]?
-    /// Some topics that cannot be written for the same reasons, and that no client asks this node for.
+    /// The `key` of each topic in use that takes no sends and is no outage, for example after a forced drain or a wipe. Sorted.
+    package var closed: [UInt32]?
+    /// Some topics that cannot be written for the reasons of `outages`, and that no client asks this node for.
     package var idleOutages: [String]?
     /// The topics that were deleted last and have not returned, each with the milliseconds since.
     package var deleted: [String: Int64]?

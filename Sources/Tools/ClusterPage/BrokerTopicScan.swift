@@ -7,8 +7,8 @@ import Remoting
 
 /// Finds the topics of one broker for `/page/broker-topics`.
 ///
-/// The scan lists the topics of the broker's cluster and looks up their routes, one batch at a time. A broker that is in no
-/// route has the topics that the node's status remembers.
+/// The node's status names them, also for a broker that is in no route. The scan then looks up their routes, one batch at a time,
+/// because only those show a drain. Where the status lacks names, as with Apache's NameServer, it tries all topics of the cluster.
 final class BrokerTopicScan {
     /// Topics in one response.
     static let topicLimit = 200
@@ -42,6 +42,8 @@ final class BrokerTopicScan {
     private var candidates: [String] = []
     private var checked = 0
     private var omitted = 0
+    /// How many topics match; nil if the status does not show that.
+    private var count: Int?
     private var found: [Topic] = []
 
     /// - Parameters:
@@ -53,38 +55,41 @@ final class BrokerTopicScan {
 
     /// Starts the scan, which keeps itself alive until it ends.
     func start() {
-        guard query.isRouted else { return readStatus() }
-        // After one of Hearsay's own requests, the node does not list this connection as a client.
-        let own = RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": query.broker])
+        let request = RemotingCommand(
+            request: RequestCode.getNodeStatus, fields: ["sinceEvent": "\(Int64.max)", "topicsOf": query.broker])
+        client.call(request, at: 0) { [self, query] result in
+            if result.code == nil { return fail("does not respond: \(result.reason)") }
+            client.platform.offload { () -> (TopicReport.Group?, [String]) in
+                let group = result.document(NodeStatus.self)?.topics?.groups?.first
+                return (group, Self.matching(group.map { Array($0.queues.keys) } ?? [], query))
+            } completion: { [self] (group: TopicReport.Group?, names: [String]) in
+                take(group, matching: names)
+            }
+        }
+    }
+
+    private func take(_ group: TopicReport.Group?, matching names: [String]) {
+        if let group, group.omitted == 0 || query.search.isEmpty { count = names.count + group.omitted }
+        if query.isRouted, count == nil { return listCluster() }
+        (candidates, omitted) = (names, group?.omitted ?? 0)
+        if query.isRouted { return checkNextBatch() }
+        checked = min(names.count, Self.topicLimit)
+        found = names.prefix(checked).compactMap { name in
+            group?.queues[name].flatMap(QueueShape.init).map { Topic(name: name, queues: $0.data) }
+        }
+        end(.json(result))
+    }
+
+    private func listCluster() {
         let list = RemotingCommand(request: RequestCode.getTopicsByCluster, fields: ["cluster": query.cluster])
-        client.call([own, list], at: 0) { [self, query] results in
-            guard let body = bodies([results[1]])?.first else { return }
+        client.call(list, at: 0) { [self, query] result in
+            guard let body = bodies([result])?.first else { return }
             client.platform.offload {
                 Self.candidates(in: body, query)
             } completion: { [self] names in
                 guard let names else { return fail("returned an invalid topic list") }
                 candidates = names
                 checkNextBatch()
-            }
-        }
-    }
-
-    private func readStatus() {
-        let request = RemotingCommand(
-            request: RequestCode.getNodeStatus, fields: ["sinceEvent": "\(Int64.max)", "topicsOf": query.broker])
-        client.call(request, at: 0) { [self, query] result in
-            client.platform.offload {
-                let group = result.document(NodeStatus.self)?.topics?.groups?.first
-                let topics = Self.matching(group.map { Array($0.queues.keys) } ?? [], query).compactMap { name in
-                    group?.queues[name].flatMap(QueueShape.init).map { Topic(name: name, queues: $0.data) }
-                }
-                return (
-                    Array(topics.prefix(Self.topicLimit)),
-                    max(0, topics.count - Self.topicLimit) + (group?.omitted ?? 0)
-                )
-            } completion: { [self] (list: ([Topic], Int)) in
-                (found, omitted) = list
-                end(.json(self.result))
             }
         }
     }
@@ -130,7 +135,9 @@ final class BrokerTopicScan {
     private var result: [UInt8] {
         JSONWriter.object { json in
             json.member("node", query.node)
-            json.member("unchecked", candidates.count - checked + omitted)
+            let unchecked = candidates.count - checked + omitted
+            json.member("count", count ?? (unchecked == 0 ? found.count : nil))
+            json.member("unchecked", unchecked)
             json.member("topics", found) { json, topic in
                 json.object { json in
                     json.member("name", topic.name)

@@ -60,10 +60,12 @@ package final class ClusterPage {
         case "stream": open(reply)
         case "explain":
             guard let broker = named("broker", request, reply) else { return }
+            let address = request.parameter("address")
+            if address != nil, named("address", request, reply) == nil { return }
             guard let model = watch.model else {
                 return reply.send(.failure(.conflict, "the nodes are not being polled; open /page/stream first"))
             }
-            questions.explain(broker, model, reply)
+            questions.explain(broker, at: address, model, reply)
         case "topics":
             questions.topics(
                 .init(text: request.parameter("search") ?? "", includesSystem: request.parameter("system") != "hidden"),

@@ -20,7 +20,8 @@ enum LineEncoder {
             json.member("rank", line.rank)
             json.member("explainedBy", line.explainedBy)
             line.statement.encode(to: &json)
-            add(line.headline, line.subject, line.members, to: &json)
+            add(line.links, to: &json)
+            add(line.headline, line.subject, line.members, line.statement, to: &json)
         }
     }
 
@@ -37,7 +38,8 @@ enum LineEncoder {
             json.member("rank", line.rank)
             json.member("explainedBy", line.explainedBy)
             line.statement.encode(to: &json)
-            add(line.headline, line.subject, line.members, to: &json)
+            add(line.links, to: &json)
+            add(line.headline, line.subject, line.members, line.statement, to: &json)
         }
     }
 
@@ -63,7 +65,7 @@ enum LineEncoder {
         json.member("level", line.level.rawValue)
         json.member("rank", line.rank)
         line.statement?.encode(to: &json)
-        add(line.headline, line.subject, line.members, to: &json)
+        add(line.headline, line.subject, line.members, line.statement, to: &json)
     }
 
     /// The catalogue's Chinese templates for kinds.js: `{problem: {one: [sentence, advice], several: [sentence, advice]}}`.
@@ -79,10 +81,19 @@ enum LineEncoder {
         }
     }
 
-    private static func add(_ headline: String, _ subject: String?, _ members: [String], to json: inout JSONWriter) {
+    private static func add(_ links: ProblemLinks, to json: inout JSONWriter) {
+        if !links.topics.isEmpty { json.member("topics", links.topics) }
+        if !links.brokers.isEmpty { json.member("brokers", links.brokers) }
+    }
+
+    private static func add(
+        _ headline: String, _ subject: String?, _ members: [String], _ statement: Statement?, to json: inout JSONWriter
+    ) {
+        // The members of a single finding about topics are those topics, of which a node names only some.
+        let topics = subject != nil && statement?.values[.topics] != nil ? statement?.values[.number] : nil
         json.member("headline", headline)
         json.member("subject", subject)
-        json.member("count", members.count)
+        json.member("count", max(members.count, topics.flatMap { Int($0) } ?? 0))
         json.member("members", Array(members.prefix(memberLimit)))
     }
 }

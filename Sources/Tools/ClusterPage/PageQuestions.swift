@@ -11,8 +11,8 @@ final class PageQuestions {
     /// Bytes of a name that may be asked for, as RocketMQ's nodes take.
     static let nameBytes = 1_024
 
-    /// How long a node's list of topics is used at least: it may have megabytes, and is asked for while somebody types.
-    private static let listLife = Duration.seconds(5)
+    /// How long a node's list of topics is used at least: one round of polling. A long list is used for longer.
+    private static let listLife = Duration.seconds(1)
     /// Scans of a broker's topics that may run at once. Each one sends route lookups to a node.
     private static let scanLimit = 4
 
@@ -61,11 +61,11 @@ final class PageQuestions {
 
     // MARK: Brokers
 
-    /// Why each node sends clients to a broker, or does not: what `hearsay explain` says.
-    func explain(_ broker: String, _ model: ClusterModel, _ reply: HTTPReply) {
+    /// Why each node sends clients to a broker, or does not: what `hearsay explain` says, for each address.
+    func explain(_ broker: String, at address: String?, _ model: ClusterModel, _ reply: HTTPReply) {
         explanations.ask(true, reply) { [platform] _, done in
             platform.send(to: reply, done) {
-                JSONWriter.text { $0.add(encoding: BrokerExplanation(broker, model.nodes.map(\.reading))) }
+                JSONWriter.text { $0.add(encoding: BrokerExplanation(broker, at: address, model.nodes.map(\.reading))) }
             }
         }
     }
@@ -98,7 +98,8 @@ final class PageQuestions {
             switch result {
             case .success(let source):
                 if let opened, let node = opened.nodes.firstIndex(where: { $0.name == source.node }) {
-                    return TopicListing(client: opened, node: node, reply: reply, done: done).start(search, in: source)
+                    return TopicListing(client: opened, node: node, reply: reply, done: done)
+                        .start(search, in: source, model())
                 }
                 failure = "the connection to \(source.node) was closed; try again"
             case .failure(let error): failure = "\(error)"
@@ -126,18 +127,11 @@ final class PageQuestions {
         adding report: CallerReport, _ done: @escaping (Result<TopicTable.Source, any Error>) -> Void
     ) {
         let (nodes, model) = (nodes, model())
-        let status = RemotingCommand(request: RequestCode.getNodeStatus, fields: ["sinceEvent": "\(Int64.max)"])
         nodes.askAll(RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)) { [platform] lists in
-            nodes.askAll(status) { statuses in
-                platform.offload {
-                    Result {
-                        var source = try TopicTable.Source(lists: lists, report, model)
-                        source.putBrokenFirst(statuses.map(\.answer))
-                        return source
-                    }
-                } completion: {
-                    done($0)
-                }
+            platform.offload {
+                Result { try TopicTable.Source(lists: lists, report, model) }
+            } completion: {
+                done($0)
             }
         }
     }
@@ -148,23 +142,20 @@ final class PageQuestions {
     func route(of topic: String, inView view: String?, showsValues: Bool, _ reply: HTTPReply) {
         var explain = TopicState.request(topic)
         explain["view"] = view
-        let lookup =
-            view.map { RemotingCommand(request: RequestCode.getRouteInView, fields: ["topic": topic, "view": $0]) }
-            ?? RemotingCommand(inspectingRouteOf: topic)
-        // A node answers in order, so its explanation arrives before its route. RocketMQ 4 never sends one.
-        var states: [String: TopicState] = [:]
-        for (index, node) in nodes.nodes.enumerated() {
-            nodes.call(explain, at: index) { states[node.name] = $0.document(TopicState.self) }
-        }
-        nodes.askAll(lookup) { answers in
+        var lookup = RemotingCommand(inspectingRouteOf: topic)
+        if view != nil { (lookup.code, lookup["view"]) = (RequestCode.getRouteInView, view) }
+        let nodes = nodes
+        let finish: ([[CallResult]]) -> Void = { results in
             let body = JSONWriter.object { json in
                 json.member("topic", topic)
-                json.member("nodes", answers) {
-                    Self.add($1.node, $1.answer, states[$1.node], showsValues: showsValues, to: &$0)
+                json.member("nodes", zip(nodes.nodes, results)) { json, one in
+                    let (name, state) = (one.0.name, one.1[0].document(TopicState.self))
+                    Self.add(name, one.1[1], state, showsValues: showsValues, to: &json)
                 }
             }
             reply.send(.json(body))
         }
+        gather(nodes.nodes.indices, finish) { nodes.call([explain, lookup], at: $0, completion: $1) }
     }
 
     // MARK: Clients
@@ -279,7 +270,9 @@ final class PageQuestions {
                 return add(showsValues ? route : ValueReaders.hidingValues(in: route), to: &json)
             }
             if answer.body == nil { json.member("code", answer.code) }
-            json.member("error", (answer.code == nil ? "no response: " : "") + answer.reason)
+            // The further lines of RocketMQ's remarks refer to its FAQ.
+            let reason = answer.reason.prefix { !$0.isNewline }
+            json.member("error", (answer.code == nil ? "no response: " : "") + String(reason))
         }
     }
 

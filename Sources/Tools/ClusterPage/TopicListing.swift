@@ -16,9 +16,9 @@ struct TopicListing {
     let reply: HTTPReply
     let done: () -> Void
 
-    func start(_ search: TopicTable.Search, in source: TopicTable.Source) {
+    func start(_ search: TopicTable.Search, in source: TopicTable.Source, _ model: ClusterModel?) {
         client.platform.offload {
-            TopicTable(search, in: source, limit: Self.topicLimit)
+            TopicTable(search, in: source, ranking: .init(model), limit: Self.topicLimit)
         } completion: {
             fill($0)
         }
@@ -54,6 +54,7 @@ struct TopicListing {
             json.member("rows", table.topics) { json, row in
                 json.object { json in
                     json.member("name", row.name)
+                    if row.isUnhealthy { json.member("isUnhealthy", true) }
                     json.member("brokerCount", row.brokers?.count)
                     json.member("brokers", Array((row.brokers ?? []).prefix(brokerLimit)))
                     json.member("read", row.readQueues)

@@ -109,6 +109,7 @@ import Testing
             compare("the outages of \(name)", scan.outages[name], full.outages[name])
         }
         compare("partial outages", scan.partialOutages.mapValues(\.cause), full.partialOutages.mapValues(\.cause))
+        compare("closed topics", scan.closed, full.closed)
         compare("outages without a record", scan.outages.keys.filter { scan.memory.topics[$0] == nil }, [])
         compare("the counts", scan.ordinaryTopics, full.ordinaryTopics)
         compare("the unread queues", scan.unreadQueues, full.unreadQueues)

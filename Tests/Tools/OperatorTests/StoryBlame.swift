@@ -130,8 +130,8 @@ struct StoryBlame {
         }
         guard !failingTopics.isEmpty else { return wrong }
         if Verdict(model).causes.isEmpty { wrong.append("status is OK, but sends of \(failingTopics) fail") }
-        if let (count, healthy) = model.topicsInUse, count - healthy < failingTopics.count {
-            wrong.append("\(healthy) of \(count) topics are healthy, but sends of \(failingTopics) fail")
+        if let topics = model.topicsInUse, topics.count - topics.healthy < failingTopics.count {
+            wrong.append("\(topics.healthy) of \(topics.count) topics are healthy, but sends of \(failingTopics) fail")
         }
         return wrong
     }

@@ -175,6 +175,9 @@ extension NameServer {
             json.member(
                 "partialOutages",
                 unlessEmpty: partialOutages(now: now, wallTime: arrival.wallTime).map { markedIfClosed($0) })
+            let closed = topicScan.closed.filter { $0.withBytes { callers.isInUse($0, now: now) } }
+            let keys = closed.map { TopicReport.key($0.utf8) }.sorted().prefix(TopicReport.listLimit)
+            if !keys.isEmpty { json.member("closed", keys) { $0.add($1) } }
             let idle = topicScan.outages.values.filter {
                 $0.hasRoute && !$0.topic.withBytes { callers.isInUse($0, now: now) }
             }

@@ -43,6 +43,8 @@ struct TopicScan {
     private(set) var outages: [String: Outage] = [:]
     /// By topic: those that work, but lose the sends to one group. `stoppedAt` is when the scan found that.
     private(set) var partialOutages: [String: Outage] = [:]
+    /// The topics that take no sends and are no outage, because an operator has ordered that or their master is awaited.
+    private(set) var closed: Set<String> = []
     /// How many topics have a route, without those of `SystemTopicNames`. This and the next are as of the last pass.
     private(set) var ordinaryTopics = 0
     /// The topics with more write queues than read queues, sorted.
@@ -140,7 +142,7 @@ struct TopicScan {
             queue.addAll(below: node.registry.topicPositions)
             let names = [
                 Array(memory.topics.keys), Array(outages.keys), Array(partialOutages.keys), Array(unread),
-                Array(orderedTopics), Array(shared.clusters.keys),
+                Array(orderedTopics), Array(shared.clusters.keys), Array(closed),
             ].joined()
             for name in names.filter({ !node.hasRoute($0) }).sorted() { queue.add(name) }
         }
@@ -190,6 +192,7 @@ struct TopicScan {
         let isSystem = SystemTopicNames.contains(name)
         let (text, before) = (String(decoding: name, as: UTF8.self), rule.work)
         if !outages.isEmpty { outages[text] = nil }
+        if !closed.isEmpty { closed.remove(text) }
         let partial = partialOutages.isEmpty ? nil : partialOutages.removeValue(forKey: text)
         if !orderedTopics.isEmpty { orderedTopics.remove(text) }
         if !unread.isEmpty, unread.remove(text) != nil { isUnreadCurrent = false }
@@ -240,6 +243,7 @@ struct TopicScan {
             partialOutages[name] = Outage(
                 topic: name, cause: cause, position: position, stoppedAt: time.wallTime.milliseconds)
         }
+        if verdict.cause == nil, record.stoppedAt != nil { closed.insert(name) }
         guard let cause = verdict.cause else { return nil }
         outages[name] = Outage(
             topic: name, cause: cause, position: position, openedAt: record.openedAt, stoppedAt: record.stoppedAt)

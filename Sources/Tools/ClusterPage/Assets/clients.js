@@ -1,8 +1,11 @@
 // The view of clients: the producers and consumers that have looked up a route within the last hour.
 
-import { short, t, timeOfDay } from "./language.js";
-import { ask, cut, searchable, summary, warnings } from "./requests.js";
-import { find, linkTo, make, table } from "./words.js";
+import { short, t } from "./language.js";
+import * as live from "./live.js";
+import { patch } from "./patch.js";
+import { cut, summary, warnings } from "./requests.js";
+import { linkTo, place } from "./views.js";
+import { find, make, table } from "./words.js";
 
 /// Consumer groups shown for one client.
 const groupLimit = 20;
@@ -15,7 +18,7 @@ const names = (shown, count) => make("ul", { class: "inline" }, ...shown.map((na
 
 export const clientTable = (clients, hasTopics) => table(
   [[t("column.client"), "whole"], [t("column.version"), "whole"], [t("column.connections"), "number"], t("column.node"), t("column.groups"),
-    ...hasTopics ? [t("column.topics")] : [], [t("column.lastLookup"), "number"]],
+    ...hasTopics ? [t("column.requestedTopics")] : [], [t("column.lastLookup"), "number"]],
   clients.map((client) => [
     client.view ? t("clients.inView", { address: client.address, view: client.view }) : client.address,
     `${client.language} ${client.release}${client.isProxy ? " (Proxy)" : ""}${client.isMonitor ? t("clients.monitor") : ""}`
@@ -25,13 +28,12 @@ export const clientTable = (clients, hasTopics) => table(
     t("time.ago", { time: short(client.ageMillis) }),
   ]));
 
-export const load = searchable({
-  field: find("client"),
+live.add({
   status: find("client-count"),
-  load: (search, signal) => ask("client-list", { search }, signal),
+  content: [list],
+  requests: () => place.shown === "clients" ? [["client-list", { search: place.search?.trim() ?? "" }]] : undefined,
   show: ({ clients, count, notes }) => {
-    list.replaceChildren(...warnings(notes), ...count ? [clientTable(clients, true)] : []);
-    return summary(t("count.clients", { count }), cut(clients.length, count), t("list.updated", { time: timeOfDay(new Date()) }));
+    patch(list, [...warnings(notes), ...count ? [clientTable(clients, true)] : []]);
+    return summary(t("count.clients", { count }), cut(clients.length, count));
   },
-  clear: () => { list.replaceChildren(); },
 });

@@ -1,97 +1,96 @@
 // The broker dialog: why each node has a broker in its routes or not, and the broker's topics.
 
 import { hasText, language, short, t } from "./language.js";
-import { ask, searchable, summary } from "./requests.js";
+import * as live from "./live.js";
+import { patch } from "./patch.js";
+import { cut, summary } from "./requests.js";
 import { permission } from "./topics.js";
-import { nameBroker } from "./views.js";
-import { find, linkTo, make, say, table } from "./words.js";
+import { behind, go, linkTo, place } from "./views.js";
+import { find, make, say, table } from "./words.js";
 
 const dialog = find("why");
+const replicaList = find("why-replicas");
 const topicList = find("broker-topic-list");
 
-/// The open broker: `whole` is its name as asked for, `node` the column that was chosen, `source` where its topics are read.
-let asked;
+/// The broker that the URL names: a group or `NAME:ID`, and the address if it is about one replica.
+const named = () => place.broker && { broker: place.broker, ...place.address && { address: place.address } };
 
-/// Opens the dialog for `NAME` or `NAME:ID`, or closes it if the name is undefined.
-export const open = (whole, node) => {
-  if (whole === undefined) return dialog.close();
-  asked = { whole, node };
-  nameBroker(whole);
-  say(find("why-title"), whole);
-  find("why-body").replaceChildren(make("p", { class: "hint" }, t("list.loading")));
-  find("broker-topics").hidden = true;
-  find("broker-topic").value = "";
-  if (!dialog.open) dialog.showModal();
+/// The broker that the dialog shows, as JSON, and where its topics are read; undefined until that is known.
+let subject, source;
+
+/// Opens or closes the dialog, as the URL says.
+export const follow = () => {
+  if (subject !== JSON.stringify(named())) {
+    [subject, source] = [JSON.stringify(named()), undefined];
+    say(find("why-title"), place.broker ?? "");
+    find("broker-topics").hidden = true;
+  }
+  if (!place.broker) dialog.close();
+  else if (!dialog.open) dialog.showModal();
 };
 
 /// The server's sentence is English. In another language a translated summary stands above it.
 const reason = (opinion, replica) => {
-  const other = opinion.address && opinion.address !== replica.address ? ` (${opinion.address})` : "";
-  const sentence = make("p", { lang: "en", class: language === "en" ? false : "hint" }, opinion.why + other);
+  const sentence = make("p", { lang: "en", class: language === "en" ? false : "hint" }, opinion.why);
   if (language === "en" || !hasText(`source.${opinion.source}`)) return sentence;
+  const isDisplaced = opinion.address && opinion.address !== replica.address;
   const age = opinion.ageMillis !== undefined && t("cell.age", { time: short(opinion.ageMillis) });
-  return [make("p", {}, summary(t(`source.${opinion.source}`), age)), sentence];
+  return [make("p", {}, summary(t(isDisplaced ? "source.displaced" : `source.${opinion.source}`, opinion), age)), sentence];
 };
 
-const showReplica = (replica) => {
+const replicaParts = (replica) => {
   const role = replica.id === 0 ? t("role.master") : `${t("role.slave")} ${replica.id}`;
-  const place = summary(role, replica.address, replica.cluster && t("broker.cluster", { cluster: replica.cluster }));
   const opinions = table([[t("column.node"), "whole"], [t("column.routed"), "whole"], t("column.reason")], replica.nodes.map((one) => {
     const answer = one.serves === undefined ? "unknown" : one.serves ? "yes" : "no";
     return [one.node, make("span", { class: `serves ${answer}` }, t(`routed.${answer}`)), reason(one, replica)];
   }));
-  opinions.tBodies[0].rows[replica.nodes.findIndex((one) => one.node === asked.node)]?.classList.add("chosen");
-  find("why-body").replaceChildren(make("p", { class: "hint" }, place), opinions);
+  opinions.tBodies[0].rows[replica.nodes.findIndex((one) => one.node === place.node)]?.classList.add("chosen");
+  return [make("p", { class: "hint" }, summary(role, replica.address, replica.cluster && t("broker.cluster", replica))), opinions];
 };
 
-const loadTopics = searchable({
-  field: find("broker-topic"),
-  status: find("broker-topic-count"),
-  load: (search, signal) => ask("broker-topics", { ...asked.source, search }, signal),
-  show: ({ node, topics, unchecked }) => {
-    const columns = [t("column.topic"), [t("column.read"), "number"], [t("column.write"), "number"], [t("column.permission"), "whole"]];
-    const rows = topics.map((topic) => [
-      [linkTo("topic", topic.name), ...topic.system ? [" ", make("span", { class: "tag" }, t("topics.systemTag"))] : []],
-      topic.read, topic.write, permission(topic.perm),
-    ]);
-    topicList.replaceChildren(...rows.length ? [table(columns, rows)] : []);
-    return summary(t("topics.count", { count: topics.length, node }), unchecked && t("broker.unchecked", { count: unchecked }));
+/// A node that has the broker in its routes, or else one that may remember its topics. A node has the topics of a group, and not
+/// of an address, so a node with another broker under the same name and id would return that one's.
+const sourceOf = (replicas) => {
+  const replica = replicas.find(({ nodes }) => nodes.some((one) => one.serves)) ?? replicas[0];
+  const routed = Boolean(replica?.nodes.some((one) => one.serves));
+  const nodes = (replica?.nodes ?? []).filter((one) => one.serves === routed && (one.address ?? replica.address) === replica.address)
+    .map((one) => one.node);
+  if (!nodes.length) return undefined;
+  return { broker: replica.name, cluster: replica.cluster ?? "?", node: nodes.includes(place.node) ? place.node : nodes[0], routed };
+};
+
+live.add({
+  status: find("why-state"),
+  content: [replicaList],
+  requests: () => named() && [["explain", named()]],
+  show: ({ replicas }) => {
+    patch(replicaList, replicas.length ? replicas.flatMap(replicaParts) : [make("p", { class: "bad" }, t("broker.unknown"))]);
+    // An election changes the id of an address.
+    if (place.address && replicas.length === 1) say(find("why-title"), `${replicas[0].name}:${replicas[0].id}`);
+    source = sourceOf(replicas);
+    find("broker-topics").hidden = !source;
+    topics.follow();
   },
-  clear: () => { topicList.replaceChildren(); },
 });
 
-/// Loads the topics once, from a node that has the broker in its routes, or else from one that may remember them.
-const showTopics = (replica) => {
-  const routed = replica.nodes.some((one) => one.serves);
-  const nodes = replica.nodes.filter((one) => one.serves === routed).map((one) => one.node);
-  if (asked.source || !nodes.length) return;
-  asked.source = { broker: replica.name, cluster: replica.cluster ?? "?", node: nodes.includes(asked.node) ? asked.node : nodes[0], routed };
-  topicList.replaceChildren();
-  say(find("broker-topic-count"), "");
-  find("broker-topics").hidden = false;
-  loadTopics();
-};
-
-/// Updates the dialog, if it is open. The server can answer only while the stream is open.
-export const refresh = async () => {
-  const mine = asked;
-  if (!dialog.open || !mine) return;
-  try {
-    // For the name of a group the first replica is shown, which is its master if it has one.
-    const [replica] = (await ask("explain", { broker: mine.whole })).replicas;
-    if (asked !== mine) return;
-    if (!replica) return find("why-body").replaceChildren(make("p", { class: "bad" }, t("broker.unknown")));
-    showReplica(replica);
-    showTopics(replica);
-  } catch (error) {
-    if (asked === mine) find("why-body").replaceChildren(make("p", { class: "bad" }, t("list.failed", { reason: error.message })));
-  }
-};
-
-// The event comes later than the closing; by then another explanation may have been opened.
-dialog.addEventListener("close", () => {
-  if (dialog.open) return;
-  asked = undefined;
-  nameBroker();
+const topics = live.add({
+  status: find("broker-topic-count"),
+  content: [topicList],
+  requests: () => source && [["broker-topics", { ...source, search: place.brokerSearch?.trim() ?? "" }]],
+  show: ({ node, topics: found, count, unchecked }) => {
+    // The permission of a broker that is in no route would read as if it took sends.
+    const permitted = (cell) => source.routed ? [cell] : [];
+    const columns = [t("column.topic"), [t("column.read"), "number"], [t("column.write"), "number"], ...permitted([t("column.permission"), "whole"])];
+    const rows = found.map((topic) => [
+      [linkTo("topic", topic.name), ...topic.system ? [" ", make("span", { class: "tag" }, t("topics.systemTag"))] : []],
+      topic.read, topic.write, ...permitted(permission(topic.perm)),
+    ]);
+    patch(topicList, rows.length ? [table(columns, rows)] : []);
+    if (count === undefined) return summary(t("broker.someTopics", { count: found.length, node }), t("broker.unchecked", { count: unchecked }));
+    return summary(t(source.routed ? "topics.count" : "broker.formerTopics", { count, node }), cut(found.length, count));
+  },
 });
+
+// The event comes later than the closing; by then another broker may have been opened.
+dialog.addEventListener("close", () => { if (!dialog.open && place.broker) go(behind()); });
 dialog.addEventListener("click", (event) => { if (event.target === dialog) dialog.close(); });

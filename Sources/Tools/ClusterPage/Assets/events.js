@@ -1,22 +1,12 @@
 // The view of events: the nodes' history with one line for each cause, newest first.
 
 import { language, t, timeOfDay } from "./language.js";
+import * as live from "./live.js";
 import { makeMembers, showMembers } from "./members.js";
-import { ask, summary, warnings } from "./requests.js";
+import { summary, warnings } from "./requests.js";
 import { event } from "./sentences.js";
-import { shown } from "./views.js";
+import { place } from "./views.js";
 import { find, keep, make, mark, say } from "./words.js";
-
-/// Milliseconds between two loads while the view is open: after the stream has reported an event, and otherwise.
-const intervals = { changed: 2_000, quiet: 10_000 };
-
-const field = find("event");
-const span = find("event-span");
-
-let loaded = { events: [], notes: [], isCut: false };
-let loadedAt = -Infinity;
-let hasChanged = false;
-let running;
 
 const makeLine = ({ wallMillis }) => {
   const time = new Date(wallMillis);
@@ -37,8 +27,8 @@ const showLine = (element, line) => {
   showMembers(members, line);
 };
 
-const show = () => {
-  const wanted = field.value.trim().toLowerCase();
+const show = (loaded) => {
+  const wanted = (place.search ?? "").trim().toLowerCase();
   const lines = loaded.events.map((line) => ({ ...line, english: line.headline, ...event(line) }))
     .filter((line) => [line.headline, line.english, ...line.members].some((text) => text.toLowerCase().includes(wanted)));
   const seen = new Map();
@@ -49,31 +39,15 @@ const show = () => {
   };
   keep(find("event-list"), lines.reverse(), keyOf, makeLine, showLine);
   find("event-notes").replaceChildren(...warnings(loaded.notes));
-  say(find("event-count"), summary(t("count.events", { count: lines.length }), loaded.isCut && t("events.cut", { shown: loaded.events.length })));
+  return summary(t("count.events", { count: lines.length }), loaded.isCut && t("events.cut", { shown: loaded.events.length }));
 };
 
-export const load = async () => {
-  running?.abort();
-  const { signal } = running = new AbortController();
-  [loadedAt, hasChanged] = [performance.now(), false];
-  try {
-    loaded = await ask("events", { seconds: span.value }, signal);
-    show();
-  } catch (error) {
-    if (!signal.aborted) say(find("event-count"), t("list.failed", { reason: error.message }));
-  }
-  if (!signal.aborted) running = undefined;
-};
-
-/// Loads the events again when a round suggests it. A line grows as more events arrive, so the whole list is replaced.
-export const take = (round) => {
-  hasChanged ||= Boolean(round.events);
-  const isDue = performance.now() - loadedAt > (hasChanged ? intervals.changed : intervals.quiet);
-  if (isDue && !running && shown() === "events" && !document.hidden) load();
-};
-
-field.addEventListener("input", show);
-span.addEventListener("change", load);
+live.add({
+  status: find("event-count"),
+  content: [find("event-notes"), find("event-list")],
+  requests: () => place.shown === "events" ? [["events", { seconds: find("event-span").value }]] : undefined,
+  show,
+});
 
 const zone = Intl.DateTimeFormat("en", { timeZoneName: "longOffset" });
 const offset = zone.formatToParts().find((part) => part.type === "timeZoneName").value;

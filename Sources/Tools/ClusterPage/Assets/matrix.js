@@ -2,9 +2,12 @@
 
 import { hasText, listed, number, short, t } from "./language.js";
 import { roleOf } from "./picture-model.js";
+import { decode, go, place } from "./views.js";
 import { clock, find, keep, make, mark, say } from "./words.js";
 
-const rowHeight = 34;
+/// All rows have the height of the tallest one that was drawn, because long names wrap.
+const shortestRow = 34;
+let rowHeight = shortestRow;
 const spare = 6;
 /// The columns between the name and the nodes.
 const facts = ["cluster", "role", "address", "topics"];
@@ -168,19 +171,32 @@ export const summarize = () => {
   say(find("counts"), [size, state, total > counts.brokers && t("list.cut", { shown: counts.brokers })].filter(Boolean).join(" · "));
 };
 
-/// Switches between the short table of the overview and the full one.
-export const show = (full) => {
-  isFull = full;
-  if (!full) [find("chosen-field").hidden, find("chosen").checked] = [true, false];
-  box.classList.toggle("full", full);
+/// The names of the groups in the folded box that was opened in the picture.
+let chosenGroups = new Set();
+let filters;
+
+/// Shows the short table of the overview, or the full one with the filters of the URL.
+export const follow = () => {
+  isFull = place.shown === "brokers";
+  box.classList.toggle("full", isFull);
+  chosenGroups = new Set(place.groups?.split(",").map(decode));
+  [find("chosen-field").hidden, find("chosen").checked] = [!chosenGroups.size, true];
+  say(find("chosen-text"), t("brokers.chosen", { count: chosenGroups.size }));
+  const before = filters;
+  filters = JSON.stringify([place.search, place.cluster, place.problems, place.groups]);
+  if (filters !== before) box.scrollTop = 0;
   arrange();
 };
 
-let filter = "";
-let cluster = "";
-let onlyAttention = false;
-/// The groups of the folded box that was opened in the picture.
-let chosenGroups = new Set();
+/// The names with ids that have rows for several addresses.
+let twins = new Set();
+
+const findTwins = () => {
+  const seen = new Set();
+  twins = new Set();
+  for (const { name, id } of rows.values()) (seen.has(`${name}:${id}`) ? twins : seen).add(`${name}:${id}`);
+};
+
 let isSorted = [];
 
 const arrange = (isOther = true) => {
@@ -191,56 +207,38 @@ const arrange = (isOther = true) => {
     if (row.isBroken !== isBroken) [row.isBroken, hasTurned] = [isBroken, true];
   }
   if (hasTurned) isSorted = [...rows.values()].sort(inOrder);
-  if (isOther) offerClusters();
+  if (isOther) {
+    offerClusters();
+    findTwins();
+  }
   const chosen = shown[active.row];
-  const onlyChosen = find("chosen").checked && chosenGroups.size > 0;
+  const [filter, { cluster, problems }] = [(place.search ?? "").trim().toLowerCase(), place];
   shown = !isFull ? isSorted : isSorted.filter((row) =>
     (!filter || `${row.name}:${row.id} ${row.cluster} ${row.address}`.toLowerCase().includes(filter))
-    && (!cluster || row.cluster === cluster) && (!onlyAttention || row.isBroken) && (!onlyChosen || chosenGroups.has(groupKey(row))));
+    && (!cluster || row.cluster === cluster) && (!problems || row.isBroken) && (!chosenGroups.size || chosenGroups.has(row.name)));
   find("no-match").hidden = shown.length > 0 || !isSorted.length;
   // Who had the focus keeps it, wherever its row has gone.
-  const place = shown.indexOf(chosen);
-  if (place >= 0) active.row = place;
+  const position = shown.indexOf(chosen);
+  if (position >= 0) active.row = position;
   draw();
 };
 
 const choice = find("cluster-choice");
 
-/// One cluster is no choice.
+/// One cluster is no choice. The chosen one stays in the list while it has no broker.
 const offerClusters = () => {
-  const names = [...new Set([...rows.values()].map((row) => row.cluster))].sort();
-  find("cluster-field").hidden = names.length < 2 && !cluster;
-  box.classList.toggle("clusters", names.length > 1);
-  keep(choice, ["", ...names], (name) => name, (name) => make("option", { value: name }, name || t("brokers.allClusters")));
-  if (cluster && !names.includes(cluster)) cluster = "";
+  const names = new Set([...rows.values()].map((row) => row.cluster));
+  const cluster = place.cluster ?? "";
+  find("cluster-field").hidden = names.size < 2 && !cluster;
+  box.classList.toggle("clusters", names.size > 1);
+  keep(choice, [...new Set(["", cluster, ...names])].sort(), (name) => name, (name) => make("option", { value: name }, name || t("brokers.allClusters")));
   choice.value = cluster;
 };
 
-choice.addEventListener("change", () => {
-  cluster = choice.value;
-  box.scrollTop = 0;
-  arrange();
+find("chosen").addEventListener("change", () => {
+  go({ ...place, groups: undefined });
+  find("find").focus();
 });
-
-find("find").addEventListener("input", (event) => {
-  filter = event.target.value.trim().toLowerCase();
-  box.scrollTop = 0;
-  arrange();
-});
-find("attention").addEventListener("change", (event) => {
-  onlyAttention = event.target.checked;
-  arrange();
-});
-find("chosen").addEventListener("change", () => arrange());
-
-/// Limits the full table to these groups, in place of all other filters, until the reader leaves its view.
-export const chooseGroups = (groups) => {
-  chosenGroups = new Set(groups.map(groupKey));
-  filter = cluster = find("find").value = "";
-  onlyAttention = find("attention").checked = find("chosen-field").hidden = false;
-  find("chosen").checked = true;
-  say(find("chosen-text"), t("brokers.chosen", { count: groups.length }));
-};
 
 /// What to do when a cell is chosen, and which cells belong to a cut link.
 export const begin = (explain, cut) => [onExplain, isCut] = [explain, cut];
@@ -256,7 +254,9 @@ const makeHeads = (names) => {
 };
 
 const makeRow = () => {
-  const row = make("tr", {}, make("th", { scope: "row" }, make("span", { class: "name" }), make("span", { class: "id" }), make("span", { class: "tag" })),
+  const row = make("tr", {}, make("th", { scope: "row" },
+    make("div", {}, make("div", { class: "label" }, make("span", { class: "name" }), make("span", { class: "id" })),
+      make("span", { class: "tag" }), make("span", { class: "place" }))),
     ...facts.map((name) => make("td", { class: name })));
   nodes.forEach((_, column) => {
     const button = make("button", { type: "button", tabindex: "-1" },
@@ -267,10 +267,15 @@ const makeRow = () => {
   return row;
 };
 
+const setRowHeight = (height) => {
+  rowHeight = height;
+  box.style.setProperty("--row", `${height}px`);
+};
+
 /// Draws the rows that can be seen.
 export const draw = () => {
   if (!box.offsetParent) return;
-  const room = isFull ? Math.max(rowHeight * 6, innerHeight * 0.62) : rowHeight * 8.5;
+  const room = isFull ? Math.max(shortestRow * 6, innerHeight * 0.62) : shortestRow * 8.5;
   const height = Math.min(shown.length * rowHeight, room) + heads.offsetHeight;
   box.style.height = `${Math.ceil(height) + 3}px`;
   const first = Math.max(0, Math.min(Math.floor(box.scrollTop / rowHeight) - spare, shown.length));
@@ -289,6 +294,15 @@ export const draw = () => {
   active.column = Math.max(0, Math.min(active.column, nodes.length - 1));
   const now = clock.now();
   pool.forEach((element, index) => drawRow(element, first + index, now));
+  const tallest = Math.max(...pool.map((element) => element.firstChild.firstChild.offsetHeight + 5));
+  if (tallest > rowHeight) {
+    // The first visible row stays the same.
+    const top = box.scrollTop * tallest / rowHeight;
+    setRowHeight(tallest);
+    draw();
+    box.scrollTop = top;
+    return draw();
+  }
   if (hadFocus) focusActive(false);
   drawStrip(now);
 };
@@ -304,7 +318,8 @@ const drawRow = (element, index, now) => {
   const row = shown[index];
   mark(element, "aria-rowindex", index + 2);
   const [head, clusterName, role, address, topics] = element.children;
-  const [name, id, tag] = head.children;
+  const [label, tag, whereabouts] = head.firstChild.children;
+  const [name, id] = label.children;
   const { drainedAt, noSendsAt, sendsFailAt } = restrictions(row);
   const reasons = nodes.flatMap((node) => obstaclesAt(node).filter(({ broker }) => broker === row.name)
     .map(({ broker, kind }) => `${node.name}: ${t(`obstacle.${kind}`, { broker })}`)).join("\n");
@@ -312,6 +327,8 @@ const drawRow = (element, index, now) => {
   mark(tag, "title", reasons);
   say(name, row.name);
   say(id, `:${row.id}`);
+  // A narrow screen has no columns for these.
+  say(whereabouts, [box.classList.contains("clusters") && row.cluster, twins.has(`${row.name}:${row.id}`) && row.address].filter(Boolean).join(" "));
   mark(element, "class", row.goneAt !== undefined || isLost(row) ? "ghost" : isTroubled(row) ? "troubled" : false);
   mark(head, "title", `${row.name}:${row.id} ${row.address}`);
   say(clusterName, row.cluster);
@@ -327,9 +344,9 @@ const drawRow = (element, index, now) => {
     say(button.children[0], cut ? `✂${told.sign}` : told.sign);
     say(button.children[1], told.text);
     button.children[2].style.width = told.share === undefined ? "0" : `${Math.min(100, told.share * 100).toFixed(1)}%`;
-    const place = t("cell.label", { broker: `${row.name}:${row.id}`, node: nodes[column].name, state: t(`cell.${told.word}`) });
+    const state = t("cell.label", { broker: `${row.name}:${row.id}`, node: nodes[column].name, state: t(`cell.${told.word}`) });
     const age = told.age !== undefined && t("cell.age", { time: short(told.age) });
-    mark(button, "aria-label", [place, age, cut && t("legend.cut")].filter(Boolean).join(", "));
+    mark(button, "aria-label", [state, age, cut && t("legend.cut")].filter(Boolean).join(", "));
     const isActive = index === active.row && column === active.column;
     mark(button, "tabindex", isActive ? "0" : "-1");
     button.dataset.row = index;
@@ -367,14 +384,14 @@ const drawStrip = (now) => {
     };
     shown.forEach((row, index) => {
       const next = reading(row.cells[lane_] ?? ["unknown"], now);
-      const place = index * step;
-      if (told && Math.floor(place) === Math.floor(column)) {
+      const left = index * step;
+      if (told && Math.floor(left) === Math.floor(column)) {
         const [was, is] = [weight(told), weight(next)];
         if (is >= 0 && (was < 0 || is < was)) told = next;
         return;
       }
       paint();
-      [column, told] = [place, next];
+      [column, told] = [left, next];
     });
     paint();
   }
@@ -403,6 +420,7 @@ const focusActive = (mayScroll) => {
   const button = body.querySelector(`button[data-row="${active.row}"][data-column="${active.column}"]`);
   // Scrolled away, the focus waits at the box: the next arrow key brings it back.
   (button ?? box).focus({ preventScroll: true });
+  if (mayScroll) button?.scrollIntoView({ block: "nearest", inline: "nearest" });
 };
 
 const chosen = () => shown[active.row] && onExplain(shown[active.row], nodes[active.column]?.name);
@@ -444,4 +462,9 @@ const drawSoon = () => {
   });
 };
 box.addEventListener("scroll", drawSoon, { passive: true });
-addEventListener("resize", drawSoon);
+let windowWidth = innerWidth;
+addEventListener("resize", () => {
+  if (windowWidth !== innerWidth) setRowHeight(shortestRow);
+  windowWidth = innerWidth;
+  drawSoon();
+});

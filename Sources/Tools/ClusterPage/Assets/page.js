@@ -1,11 +1,12 @@
 // The entry point: connects the stream and the navigation to the parts of the page.
 
-import * as clients from "./clients.js";
+import "./clients.js";
 import * as demo from "./demo.js";
 import * as details from "./details.js";
-import * as events from "./events.js";
-import * as keyValues from "./keyvalues.js";
+import "./events.js";
+import "./keyvalues.js";
 import { short, t, translatePage } from "./language.js";
+import * as live from "./live.js";
 import * as matrix from "./matrix.js";
 import * as nodes from "./nodes.js";
 import * as picture from "./picture.js";
@@ -24,24 +25,18 @@ let latest;
 /// The state of the demo; undefined outside it.
 let story;
 
-/// What a view loads when it is opened. The server needs a first round to tell system topics from others.
-const loaders = { topics: topics.load, clients: clients.load, "key-values": keyValues.load, events: events.load };
-
-const showView = (view) => {
-  matrix.show(view === "brokers");
+/// Shows what the URL names. The dialog comes first, because nothing behind it can take the focus while it is open.
+const follow = () => {
+  details.follow();
+  matrix.follow();
   picture.draw();
-  if (latest) loaders[view]?.();
+  topics.follow();
+  live.follow();
 };
 
-const showBroker = (name, node) => {
-  details.open(name, node);
-  if (latest) details.refresh();
-};
+const showBroker = (broker, node, address) => views.go({ ...views.behind(), broker, address, node });
 
-const showGroups = (groups) => {
-  matrix.chooseGroups(groups);
-  location.hash = "#brokers";
-};
+const showGroups = (groups) => views.go({ shown: "brokers", groups: groups.map(({ name }) => encodeURIComponent(name)).join() });
 
 const showPicture = () => latest && picture.show(latest.nodes, matrix.brokers(), story);
 
@@ -64,7 +59,6 @@ const takeSwitches = (positions) => {
 };
 
 const takeRound = (round) => {
-  const isFirst = !latest;
   latest = round;
   document.body.classList.remove("lost");
   say(find("link"), t("link.live"));
@@ -76,25 +70,27 @@ const takeRound = (round) => {
   verdict.take(round, problems.translate);
   verdict.showKept(round.kept);
   verdict.showTopics(round.topicsInUse);
-  events.take(round);
   topics.take(round);
   traffic.take(round);
-  details.refresh();
-  if (isFirst) loaders[views.shown()]?.();
+  live.take(round);
 };
 
 const lose = (silence) => {
   clock.stop();
   document.body.classList.add("lost");
   verdict.lose();
+  live.lose();
   say(find("link"), t("link.lost", { time: short(silence) }));
 };
 
+const tick = () => {
+  matrix.summarize();
+  matrix.draw();
+  live.tick();
+};
+
 translatePage();
-find("topic-refresh").addEventListener("click", topics.reload);
-find("client-refresh").addEventListener("click", clients.load);
-find("key-refresh").addEventListener("click", keyValues.load);
-matrix.begin((row, node) => showBroker(`${row.name}:${row.id}`, node), switches.isCut);
+matrix.begin((row, node) => showBroker(`${row.name}:${row.id}`, node, row.address), switches.isCut);
 picture.begin({ broker: showBroker, groups: showGroups, node: nodes.reveal });
-views.begin(showView, showBroker, topics.open);
-stream.begin({ hello: takeHello, switches: takeSwitches, round: takeRound, lost: lose, tick: matrix.draw });
+views.begin(follow);
+stream.begin({ hello: takeHello, switches: takeSwitches, round: takeRound, lost: lose, tick });

@@ -3,11 +3,16 @@
 import * as kinds from "./kinds.js";
 import { short, t } from "./language.js";
 import { makeMembers, showMembers } from "./members.js";
+import { patch } from "./patch.js";
+import { linkTo } from "./views.js";
 import { clock, find, keep, make, mark, say } from "./words.js";
 
 /// How long a resolved difference is still shown, in milliseconds, and how many of them.
 const resolvedLife = 60_000;
 const resolvedLimit = 5;
+
+/// The topics and the brokers that one card links to. A last link leads to the view that lists the others.
+const linkLimit = 10;
 
 const signs = { critical: "✕", warning: "▲", notice: "●", healed: "✓" };
 
@@ -19,16 +24,22 @@ let resolved = [];
 
 const makeCard = () => make("li", {},
   make("p", { class: "what" }, make("span"), make("span", { class: "since" })), make("ul", { class: "effects" }),
-  make("p", { class: "advice" }), makeMembers());
+  make("p", { class: "advice" }), make("div", { class: "links" }), makeMembers());
+
+/// Zero or one paragraph of links. `kind` is `topic` or `broker`.
+const linkRow = (kind, names = []) => !names.length ? [] : [make("p", { class: "inline" },
+  make("span", { class: "hint" }, t(`problems.${kind}s`)), ...names.slice(0, linkLimit).map((name) => linkTo(kind, name)),
+  ...names.length > linkLimit ? [make("a", { href: `#${kind}s` }, t("problems.others"))] : [])];
 
 const showCard = (element, card) => {
-  const [title, effects, advice, members] = element.children;
+  const [title, effects, advice, links, members] = element.children;
   mark(element, "class", card.look);
   say(title.firstChild, card.look ? `${signs[card.look]} ${card.headline}` : card.headline);
   say(title.lastChild, card.time ?? "");
   keep(effects, [...(card.effects ?? []).keys()], (index) => index, () => make("li"),
     (item, index) => say(item, t("problems.effect", { effect: kinds.problem(card.effects[index]).headline })));
   say(advice, card.advice ? `→ ${card.advice}` : "");
+  patch(links, [...linkRow("topic", card.topics), ...linkRow("broker", card.brokers)]);
   showMembers(members, card);
 };
 
@@ -60,6 +71,13 @@ const resolvedCard = (line) => ({
   time: t("time.ago", { time: short(clock.now() - line.at) }),
 });
 
+/// The links of a cause are those of its effects. A group needs no link beside that of its master.
+const linksOf = (index) => {
+  const effects = [...state.problemGroups, ...state.differenceGroups].filter(({ explainedBy }) => explainedBy === index);
+  const [topics, brokers] = ["topics", "brokers"].map((name) => new Set(effects.flatMap((line) => line[name] ?? [])));
+  return { topics: [...topics], brokers: [...brokers].filter((name) => !brokers.has(`${name}:0`)) };
+};
+
 /// Shows a round's cards. Returns the single `findings`.
 export const take = (round) => {
   const before = state.differenceGroups;
@@ -69,7 +87,7 @@ export const take = (round) => {
   resolved = round.whole ? [] : [...round.differenceGroups ? findResolved(before, round) : [], ...resolved]
     .filter((line) => round.t - line.at < resolvedLife && !hasReturned(line)).slice(0, resolvedLimit);
   const causes = state.causes.map((line, index) =>
-    ({ ...line, ...kinds.cause(line), isProblem: state.problemGroups.some(({ explainedBy }) => explainedBy === index) }));
+    ({ ...line, ...kinds.cause(line), ...linksOf(index), isProblem: state.problemGroups.some(({ explainedBy }) => explainedBy === index) }));
   const cardsOf = (lines, isProblem) => [
     ...causes.filter((cause) => cause.isProblem === isProblem),
     ...lines.filter((line) => line.explainedBy === undefined).map((line) => ({ ...line, ...kinds.problem(line) })),

@@ -9,7 +9,9 @@ const tabs = "BroadcastChannel" in window ? new BroadcastChannel(`hearsay ${loca
 let handlers;
 let stream;
 let interval = 1000;
-let receivedAt = performance.now();
+/// When the last round came, and when the stream was last opened or delivered anything.
+let roundAt = performance.now();
+let receivedAt = roundAt;
 let lastRound;
 let isLost = false;
 
@@ -19,14 +21,14 @@ const receive = (name, data) => {
   if (name === "round") {
     // The same round can arrive from another tab and from this tab's own stream.
     if (!data.whole && data.t <= lastRound) return;
-    [lastRound, isLost] = [data.t, false];
+    [lastRound, roundAt, isLost] = [data.t, receivedAt, false];
   }
   handlers[name](data);
 };
 
 const lose = () => {
   isLost = true;
-  handlers.lost(performance.now() - receivedAt);
+  handlers.lost(performance.now() - roundAt);
 };
 
 const connect = () => {
@@ -55,13 +57,13 @@ const receiveFromTab = ({ data: { from, name, data } }) => {
 const check = () => {
   const silence = performance.now() - receivedAt;
   if (!stream && silence > 2 * interval + 1000) return connect();
-  if (isLost || silence > 3 * interval + 3000) lose();
+  if (isLost || performance.now() - roundAt > 3 * interval + 3000) lose();
   if ((isLost && stream?.readyState === EventSource.CLOSED) || silence > 3 * interval + 10_000) connect();
   else if (!isLost) handlers.tick();
 };
 
 /// Connects. `hello`, `switches` and `round` get the server's events. Once a second, `tick` is called while the stream works, and
-/// `lost` with the milliseconds since the last event while it does not.
+/// `lost` with the milliseconds since the last round while it does not.
 export const begin = (callbacks) => {
   handlers = callbacks;
   if (tabs) tabs.onmessage = receiveFromTab;

@@ -2,23 +2,28 @@
 
 import { clientTable } from "./clients.js";
 import { hasText, language, listed, number, short, t } from "./language.js";
-import { ask, cut, searchable, summary } from "./requests.js";
-import { find, keep, linkTo, make, mark, table } from "./words.js";
+import * as live from "./live.js";
+import { patch } from "./patch.js";
+import { cut, summary } from "./requests.js";
+import { hrefOf, linkTo, place } from "./views.js";
+import { find, keep, make, mark, say, table } from "./words.js";
 
-const system = find("system");
 const list = find("topic-list");
-const route = find("route");
+const route = find("route-body");
 const view = find("view-choice");
 
-/// The topic whose route is shown, and the request for it.
-let chosen, running;
+/// The topic whose route is shown.
+let chosen;
+/// The address views that the nodes have.
+let views = [];
 
-const markChosen = () => {
-  for (const link of list.querySelectorAll("tbody th a")) {
-    const isChosen = chosen !== undefined && link.hash === linkTo("topic", chosen).hash;
-    mark(link, "aria-current", isChosen && "true");
-    mark(link.closest("tr"), "class", isChosen && "chosen");
-  }
+const rowLink = (parent, topic) => [...parent.querySelectorAll("tbody th a")].find((link) => link.getAttribute("href") === hrefOf("topic", topic));
+
+const markChosen = (table) => {
+  const link = chosen && rowLink(table, chosen);
+  link?.setAttribute("aria-current", "true");
+  link?.closest("tr").classList.add("chosen");
+  return table;
 };
 
 /// Why a topic has no route, or queues that are not writable, as zero or one paragraph. An obstacle without a template stays English.
@@ -54,28 +59,26 @@ const topicTable = ({ rows, hasAllClients, knownForMillis }) => table(
   [t("column.topic"), t("column.brokers"),
     ...["read", "write", "writable", "clients", "lastLookup"].map((name) => [t(`column.${name}`), "number"])],
   rows.map((row) => [
-    linkTo("topic", row.name), brokerParts(row), known(row.read), known(row.write),
+    [linkTo("topic", row.name), ...row.isUnhealthy ? [" ", make("span", { class: "tag bad" }, t("topics.unhealthyTag"))] : []],
+    brokerParts(row), known(row.read), known(row.write),
     make("span", { class: row.writable === 0 ? "bad" : row.writable < row.write && "odd" }, known(row.writable)),
     known(row.clients, (count) => hasAllClients ? number(count) : t("topics.atLeast", { count })),
     row.clients === 0 ? t("topics.unasked", { time: short(knownForMillis) }) : known(row.ageMillis, (age) => t("time.ago", { time: short(age) })),
   ]));
 
-export const load = searchable({
-  field: find("topic"),
+live.add({
   status: find("topic-count"),
-  load: (search, signal) => ask("topics", { search, ...(system.checked ? {} : { system: "hidden" }) }, signal),
+  content: [list],
+  requests: () => place.shown === "topics" ? [["topics", { search: place.search?.trim() ?? "", ...place.system ? {} : { system: "hidden" } }]] : undefined,
   show: (result) => {
     const { node, count, hidden, rows } = result;
-    list.replaceChildren(
+    patch(list, [
       ...partial(result.notes, !result.hasAllRoutes && t("topics.partialRoutes", { node }), !result.hasAllClients && t("topics.partialClients")),
-      ...count ? [topicTable(result)] : []);
-    markChosen();
+      ...count ? [markChosen(topicTable(result))] : [],
+    ]);
     return summary(t("topics.summary", { count, node }), cut(rows.length, count), hidden && t("topics.hidden", { count: hidden }));
   },
-  clear: () => { list.replaceChildren(); },
 });
-
-system.addEventListener("change", load);
 
 /// Permission bits as RocketMQ writes them: `RW-`.
 export const permission = (bits) =>
@@ -123,38 +126,41 @@ const clientParts = ({ clients, count, notes }, isRefused) => [
   ...partial(notes, t("topics.partialClients")),
 ];
 
-/// Shows a topic's route and clients, or hides them if the name is undefined.
-export const open = async (topic) => {
-  chosen = topic;
-  markChosen();
-  running?.abort();
-  if (topic === undefined) return mark(find("route-panel"), "hidden", "");
-  const { signal } = running = new AbortController();
-  const query = view.value ? { topic, view: view.value } : { topic };
-  let parts;
-  try {
-    const [answer, clients] = await Promise.all([ask("route", query, signal), ask("clients", { topic }, signal)]);
-    const isRefused = answer.nodes.some(({ cause }) => cause?.state === "notReady");
-    parts = [...routeParts(answer.nodes), make("div", { id: "route-clients" }, ...clientParts(clients, isRefused))];
-  } catch (error) {
-    parts = [make("p", { class: "bad" }, t("list.failed", { reason: error.message }))];
-  }
-  if (signal.aborted) return;
-  route.replaceChildren(make("h3", {}, topic), ...parts);
-  find("route-panel").hidden = false;
-  route.firstChild.scrollIntoView({ block: "center" });
-};
+live.add({
+  status: find("route-state"),
+  content: [route],
+  requests: () => chosen && [["route", { topic: chosen, ...place.view && { view: place.view } }], ["clients", { topic: chosen }]],
+  show: ({ nodes }, clients) => {
+    const isRefused = nodes.some(({ cause }) => cause?.state === "notReady");
+    patch(route, [...routeParts(nodes), make("div", { id: "route-clients" }, ...clientParts(clients, isRefused))]);
+  },
+});
 
-view.addEventListener("change", () => open(chosen));
-
-/// Offers the address views that the nodes of a round have. The chosen one stays, because its route is on the screen.
-export const take = (round) => {
-  const names = [...new Set(["", view.value, ...round.nodes.flatMap((node) => node.views ?? [])])].sort();
+/// The chosen address view stays in the list even if no node has it, because its route is on the screen.
+const offerViews = () => {
+  const names = [...new Set(["", place.view ?? "", ...views])].sort();
   find("view-field").hidden = names.length < 2;
   keep(view, names, (name) => name, (name) => make("option", { value: name }, name || t("route.mainPort")));
+  if (view.value !== (place.view ?? "")) view.value = place.view ?? "";
 };
 
-export const reload = () => {
-  load();
-  open(chosen);
+/// Opens or closes the route, as the URL says. The focus moves into it, and afterwards back to the topic's row.
+export const follow = () => {
+  const [before, panel] = [chosen, find("route-panel")];
+  const hadFocus = panel.contains(document.activeElement);
+  chosen = place.shown === "topics" ? place.topic : undefined;
+  panel.hidden = !chosen;
+  mark(find("route-close"), "href", hrefOf("topic", undefined));
+  offerViews();
+  if (chosen === before) return;
+  say(find("route-title"), chosen ?? "");
+  if (chosen) {
+    find("route-title").focus({ preventScroll: true });
+    panel.scrollIntoView({ block: "nearest" });
+  } else if (hadFocus) (rowLink(list, before) ?? find("main")).focus();
+};
+
+export const take = (round) => {
+  views = round.nodes.flatMap((node) => node.views ?? []);
+  offerViews();
 };

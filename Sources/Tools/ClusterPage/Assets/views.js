@@ -1,50 +1,98 @@
-// Navigation. The URL fragment names a view (`#clients`), a topic (`#topic=NAME`) or a broker (`#broker=NAME:ID`).
+// Navigation. The URL fragment is the whole state of the page: a view and its parameters, as in `#clients&search=billing`.
+//
+// `topic=NAME` opens a route in the view of topics. `broker=NAME:ID` opens a dialog above any view, by default that of brokers.
 
-import { find, mark } from "./words.js";
+import { find, make, mark } from "./words.js";
 
 const links = [...document.querySelectorAll("nav a")];
 const names = links.map((link) => link.hash.slice(1));
+/// The controls that show a parameter.
+const fields = [...document.querySelectorAll("[data-key]")];
 
-let current;
-/// The fragment of the view behind the broker dialog.
-let behind = "#brokers";
-let handlers;
+const dialogKeys = ["broker", "address", "node", "brokerSearch"];
+const keys = ["topic", "view", "search", "system", "cluster", "problems", "groups", "span", ...dialogKeys];
+
+/// What the URL names: the `shown` view, and the parameters that are not empty.
+export let place = {};
+let onChange;
+let isFollowing = false;
+
+/// Text that is not validly encoded was typed by hand, like `%RETRY%billing`, and means itself.
+export const decode = (text) => {
+  try { return decodeURIComponent(text); } catch { return text; }
+};
+
+const impliedView = ({ topic, broker }) => topic ? "topics" : broker ? "brokers" : undefined;
 
 const parse = (fragment) => {
-  const [, kind, name] = fragment.match(/^#(broker|topic)=(.+)$/) ?? [];
-  try {
-    if (kind) return { view: kind === "topic" ? "topics" : parse(behind).view, [kind]: decodeURIComponent(name) };
-  } catch { /* A name with a bad escape sequence leads to the overview. */ }
-  return { view: names.includes(fragment.slice(1)) ? fragment.slice(1) : "overview" };
+  const parts = fragment.slice(1).split("&");
+  const parameters = Object.fromEntries(parts.map((part) => part.match(/^(\w+)=(.+)$/))
+    .filter((match) => keys.includes(match?.[1])).map(([, key, value]) => [key, decode(value)]));
+  return { ...parameters, shown: parts.find((part) => names.includes(part)) ?? impliedView(parameters) ?? "overview" };
+};
+
+const fragment = (target) => "#" + [
+  ...target.shown === impliedView(target) ? [] : [target.shown],
+  ...keys.filter((key) => target[key]).map((key) => `${key}=${encodeURIComponent(target[key])}`),
+].join("&");
+
+/// The present place without its dialog.
+export const behind = () => Object.fromEntries(Object.entries(place).filter(([key]) => !dialogKeys.includes(key)));
+
+/// The fragment of a broker's dialog above the present view, or of a topic's route. The table of topics keeps its filters.
+export const hrefOf = (kind, name) =>
+  fragment({ ...kind === "broker" || place.shown === "topics" ? behind() : { shown: "topics" }, [kind]: name });
+
+/// A link to the broker or topic with this name.
+export const linkTo = (kind, name) => make("a", { href: hrefOf(kind, name) }, name);
+
+const isShown = (element) => element.closest("[data-views]")?.dataset.views.split(" ").includes(place.shown) ?? true;
+
+const defaultOf = (field) => field.querySelector("option[selected]")?.value ?? "";
+
+const fill = (field, isFirst) => {
+  const [before, wanted] = [field.value, place[field.dataset.key]];
+  if (field.type === "checkbox") field.checked = Boolean(wanted);
+  else if (before !== (wanted ?? defaultOf(field))) {
+    field.value = wanted ?? defaultOf(field);
+    if (field.selectedIndex < 0) field.value = defaultOf(field);
+    if (!isFirst) field.dispatchEvent(new Event("change"));
+  }
 };
 
 const follow = () => {
-  const { view, broker, topic } = parse(location.hash);
-  if (broker === undefined) behind = location.hash;
-  if (view !== current) {
-    current = view;
-    for (const link of links) mark(link, "aria-current", link.hash === `#${view}` && "page");
-    for (const part of document.querySelectorAll("[data-views]")) part.classList.toggle("away", !part.dataset.views.split(" ").includes(view));
+  const before = place.shown;
+  place = parse(location.hash);
+  if (place.shown !== before) {
+    const focused = document.activeElement;
+    for (const link of links) mark(link, "aria-current", link.hash === `#${place.shown}` && "page");
+    for (const part of document.querySelectorAll("[data-views]")) part.classList.toggle("away", !isShown(part));
+    if (focused && !isShown(focused)) find("main").focus();
     scrollTo(0, 0);
-    handlers.view(view);
   }
-  handlers.broker(broker);
-  if (broker === undefined && view === "topics") handlers.topic(topic);
+  isFollowing = true;
+  for (const field of fields.filter(isShown)) fill(field, before === undefined);
+  isFollowing = false;
+  onChange();
 };
 
-/// Shows what the URL names, now and whenever it changes. `broker` and `topic` are called with undefined when it names none.
-export const begin = (view, broker, topic) => {
-  handlers = { view, broker, topic };
-  addEventListener("hashchange", follow);
+/// Goes to a place. Back returns to the present one, unless the new one `replaces` it.
+export const go = (target, replaces = false) => {
+  if (fragment(target) !== fragment(place)) history[replaces ? "replaceState" : "pushState"](null, "", fragment(target));
   follow();
 };
 
-export const shown = () => current;
+const takeField = ({ target: field }) => {
+  const value = field.type === "checkbox" ? field.checked ? "1" : "" : field.value === defaultOf(field) ? "" : field.value;
+  if (!isFollowing && isShown(field) && value !== (place[field.dataset.key] ?? "")) go({ ...place, [field.dataset.key]: value }, true);
+};
 
-/// Puts the open broker into the URL, or takes it out if `name` is undefined.
-export const nameBroker = (name) => {
-  if (name !== undefined) history.replaceState(null, "", `#broker=${encodeURIComponent(name)}`);
-  else if (location.hash.startsWith("#broker=")) history.replaceState(null, "", behind || location.pathname + location.search);
+/// Calls back now, and whenever `place` has changed.
+export const begin = (callback) => {
+  onChange = callback;
+  addEventListener("hashchange", follow);
+  for (const field of fields) for (const name of ["input", "change"]) field.addEventListener(name, takeField);
+  follow();
 };
 
 // Following this link would replace the fragment, and so leave the view.

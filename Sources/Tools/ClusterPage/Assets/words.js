@@ -60,9 +60,6 @@ export const table = (columns, rows) => {
     make("tbody", {}, ...rows.map((row) => make("tr", {}, ...row.map(cell)))));
 };
 
-/// A link to the broker or topic with this name.
-export const linkTo = (kind, name) => make("a", { href: `#${kind}=${encodeURIComponent(name)}` }, name);
-
 /// The watch's own time in milliseconds. It stands while the watch is lost: then nobody knows.
 export const clock = {
   base: 0, heard: 0, wall: 0, stopped: undefined,

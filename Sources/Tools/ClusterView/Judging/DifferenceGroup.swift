@@ -24,6 +24,7 @@ package struct DifferenceGroup: Hashable, Sendable, Encodable {
     /// The line's entry in the catalogue, with its parameters.
     package var statement: Statement
     package var level: Problem.Level
+    package let links: ProblemLinks
     /// The index of its cause in `causes`; nil if it has none.
     package var explainedBy: Int?
     /// That of the first difference. The others have the same cause.
@@ -79,6 +80,7 @@ package struct DifferenceGroup: Hashable, Sendable, Encodable {
         there = distinct(differences.flatMap(\.there))
         sinceMillis = differences.compactMap(\.sinceMillis).max()
         members = distinct(differences.map(\.subject))
+        links = ProblemLinks(differences)
         let isWhole = [ClusterComparison.wholeStore, ClusterComparison.allPermissions].contains(first.subject)
         statement = Statement(
             first.problem, isWhole ? nil : subject,

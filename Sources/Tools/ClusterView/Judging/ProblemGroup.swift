@@ -21,6 +21,7 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
     package var members: [String]
     /// The headline's entry in the catalogue, with its parameters.
     package var statement: Statement
+    package let links: ProblemLinks
     /// The index of its cause in `causes`; nil if it has none.
     package var explainedBy: Int?
     /// That of the first finding. The others have the same cause.
@@ -55,6 +56,7 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
         (kind, level, severity, statement) = (first.kind, first.level, first.severity, first.statement)
         (headline, advice, blamed) = (first.text, first.advice, first.blamed)
         sinceMillis = findings.compactMap(\.sinceMillis).max()
+        links = ProblemLinks(findings)
         guard findings.count > 1 else {
             (subject, cluster, members) = (first.subject, first.cluster, first.members ?? [first.subject])
             return

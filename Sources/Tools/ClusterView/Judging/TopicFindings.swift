@@ -152,22 +152,3 @@ extension ClusterJudgement {
         return brokers.contains { $0.cluster != cluster } ? cluster : nil
     }
 }
-
-extension ClusterModel {
-    /// How many topics clients ask for, and how many of them work at all their masters and have the same readable queues at all nodes.
-    /// Nil if no node reports it.
-    package var topicsInUse: (count: Int, healthy: Int)? {
-        let reports = nodes.compactMap { $0.status?.topics }
-        if reports.isEmpty { return nil }
-        let broken = findings.filter { $0.statement.values[.topics] != nil && $0.level != .notice }
-        let inUse = Set(reports.flatMap(\.inUse))
-        let split = RouteComparison(nodes.map(\.reading)).splitTopics.map { TopicReport.key($0.utf8) }
-        let partial = reports.flatMap { $0.partialOutages ?? [] }.flatMap(\.topics)
-        let deleted = reports.flatMap { ($0.deleted ?? [:]).keys }.map { TopicReport.key($0.utf8) }
-        let missing = nodes.flatMap { $0.status?.missingTopics ?? [] }.map(\.name)
-        let named = inUse.intersection(split + deleted).union(
-            (broken.flatMap { $0.members ?? [] } + partial + missing).map { TopicReport.key($0.utf8) })
-        let count = reports.map(\.inUseCount).reduce(named.union(inUse).count, max)
-        return (count, max(0, count - named.count - broken.map(\.unnamedMembers).reduce(0, +)))
-    }
-}

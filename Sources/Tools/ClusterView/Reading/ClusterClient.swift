@@ -14,6 +14,8 @@ package final class ClusterClient {
     private(set) var isClosed = false
     /// The protocol version of each node that has answered on its open connection.
     private var versions: [Int: Int32] = [:]
+    /// By node, while its version is being asked for: the requests that wait for the answer, in their order.
+    private var held: [Int: [(request: RemotingCommand, completion: (CallResult) -> Void)]] = [:]
     private let connections: [RemotingConnection]
     /// Runs before a node is dialled. If it calls back with an error, the request fails with that, and nothing is sent.
     package var beforeDial: ((Address, @escaping (RemotingCallError?) -> Void) -> Void)?
@@ -40,23 +42,38 @@ package final class ClusterClient {
 
     func isOpen(_ node: Int) -> Bool { connections[node].isOpen }
 
-    /// Apache's NameServer 4.x never answers a request that it does not know (protocol.md, Appendix A). So Hearsay's own requests
-    /// wait until the node has shown its version, and for a 4.x node this returns the refusal that 5.x would send.
+    /// Requests reach a node in the order of the calls.
+    ///
+    /// Apache's NameServer 4.x never answers a request that it does not know (protocol.md, Appendix A). So Hearsay's own requests,
+    /// and all behind them, wait until the node has shown its version. For a 4.x node this returns the refusal that 5.x would send.
     package func call(_ request: RemotingCommand, at node: Int, completion: @escaping (CallResult) -> Void) {
         if !isOpen(node) { versions[node] = nil }
+        if held[node]?.append((request, completion)) != nil { return }
         guard request.code >= RequestCode.getNodeStatus else { return send(request, to: node, completion) }
-        func ask(version: Int32) {
-            if version >= RemotingVersion.v5_0_0 { return send(request, to: node, completion) }
-            var refusal = RemotingCommand.response(
-                to: request, code: ResponseCode.requestCodeNotSupported,
-                remark: " request type \(request.code) not supported")
-            refusal.version = version
-            completion(.success(refusal))
+        if let version = versions[node] { return send(request, to: node, version: version, completion) }
+        held[node] = [(request, completion)]
+        send(RemotingCommand(request: RequestCode.getBrokerClusterInfo), to: node) { [self] result in
+            for (request, completion) in held.removeValue(forKey: node) ?? [] {
+                guard case .success(let answer) = result else {
+                    completion(result)
+                    continue
+                }
+                send(request, to: node, version: answer.version, completion)
+            }
         }
-        if let version = versions[node] { return ask(version: version) }
-        send(RemotingCommand(request: RequestCode.getBrokerClusterInfo), to: node) { result in
-            if case .success(let answer) = result { ask(version: answer.version) } else { completion(result) }
+    }
+
+    private func send(
+        _ request: RemotingCommand, to node: Int, version: Int32, _ completion: @escaping (CallResult) -> Void
+    ) {
+        if request.code < RequestCode.getNodeStatus || version >= RemotingVersion.v5_0_0 {
+            return send(request, to: node, completion)
         }
+        var refusal = RemotingCommand.response(
+            to: request, code: ResponseCode.requestCodeNotSupported,
+            remark: " request type \(request.code) not supported")
+        refusal.version = version
+        completion(.success(refusal))
     }
 
     private func send(_ request: RemotingCommand, to node: Int, _ completion: @escaping (CallResult) -> Void) {

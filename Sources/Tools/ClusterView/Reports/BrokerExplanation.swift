@@ -23,7 +23,7 @@ package struct BrokerExplanation: Sendable, Encodable {
         package var serves: Bool?
         /// `firstHand`, `protected`, `aside`, `learned`, `listed` (by a NameServer that tells no reasons), `missing` or `unknown`.
         package var source: String
-        /// Where the node sends clients; nil when it does not.
+        /// The address that the node has for this name and id; nil when it has none.
         package var address: String?
         /// Since the node itself heard the broker; of a learned one, since its origin did.
         package var ageMillis: Int64?
@@ -106,6 +106,32 @@ package struct BrokerExplanation: Sendable, Encodable {
         causes = found.isEmpty ? nil : found
     }
 
+    /// Explains each address by itself, so a node that has the same name and id at another address does not serve it.
+    ///
+    /// - Parameter address: only the replica at this address, under whichever id it has now; nil for all that `broker` names.
+    package init(_ broker: String, at address: String?, _ readings: [NodeReading]) {
+        self.init(broker, readings)
+        let (group, tables) = (Self.parse(broker, readings).0, readings.map(\.replicas))
+        var ids = replicas.map(\.id)
+        let present = Set(tables.joined().filter { $0.key.name == group && $0.value.address == address }.map(\.key.id))
+        if !present.isEmpty { ids = present.isDisjoint(with: ids) ? present.sorted() : ids.filter(present.contains) }
+        replicas = ids.flatMap { id -> [Replica] in
+            let key = ReplicaKey(name: group, id: id)
+            let listed = tables.compactMap { $0[key] }
+            let addresses: [String?] = address != nil || listed.isEmpty ? [address] : distinct(listed.map(\.address))
+            return addresses.map { address in
+                let opinions = zip(readings, tables).map { node, table -> Opinion in
+                    guard let address, let other = table[key], other.address != address else {
+                        return Self.opinion(of: node, key, table[key], at: address)
+                    }
+                    return Self.opinion(of: node, key, at: address, displacedBy: other.address)
+                }
+                let cluster = (listed.first { $0.address == address } ?? listed.first)?.cluster
+                return Replica(name: group, id: id, cluster: cluster, address: address, nodes: opinions)
+            }
+        }
+    }
+
     /// The topic that every broker of RocketMQ registers under its own name: its route shows what clients are told.
     package static func ownTopic(_ broker: String) -> String { split(broker).group }
 
@@ -125,7 +151,19 @@ package struct BrokerExplanation: Sendable, Encodable {
     // MARK: One node
 
     private static func opinion(
-        of node: NodeReading, _ key: ReplicaKey, _ replica: NodeReading.Replica?
+        of node: NodeReading, _ key: ReplicaKey, at address: String, displacedBy other: String
+    ) -> Opinion {
+        let own = node.status?.brokers.first { $0.name == key.name && $0.id == key.id && $0.address == address }
+        let state =
+            own.map { "\(address) also registers here, last heartbeat \(DurationText.short($0.ageMillis)) ago" }
+            ?? departure(of: key, from: address, at: node) ?? "\(address) is not registered here"
+        return Opinion(
+            node: node.name, nodeAddress: node.address.description, serves: false, source: "missing", address: other,
+            why: "this node has \(key) at \(other); \(state)")
+    }
+
+    private static func opinion(
+        of node: NodeReading, _ key: ReplicaKey, _ replica: NodeReading.Replica?, at address: String? = nil
     ) -> Opinion {
         let sight = node.isUp ? replica?.sight ?? .missing : .unknown
         var opinion = Opinion(
@@ -139,7 +177,8 @@ package struct BrokerExplanation: Sendable, Encodable {
         case .unknown: opinion.why = "it does not answer: \(node.error ?? "")"
         case .missing:
             opinion.source = "missing"
-            opinion.why = absence(of: key, at: node) + (peers.isEmpty ? "" : "; \(peers)")
+            opinion.why =
+                (departure(of: key, from: address, at: node) ?? absence(at: node)) + (peers.isEmpty ? "" : "; \(peers)")
         case .listed:
             opinion.source = "listed"
             opinion.why = listing(of: key, at: node)
@@ -236,11 +275,14 @@ package struct BrokerExplanation: Sendable, Encodable {
         return text
     }
 
-    private static func absence(of key: ReplicaKey, at node: NodeReading) -> String {
-        if let (event, ago) = node.lastEvent(of: key, ReplicaWords.departures.union([.learnedDropped])) {
+    private static func departure(of key: ReplicaKey, from address: String?, at node: NodeReading) -> String? {
+        node.lastEvent(of: key, at: address, ReplicaWords.departures.union([.learnedDropped])).map { event, ago in
             let verb = [.refused, .conflict].contains(event.kind) ? "refused" : "removed"
             return "\(verb) \(DurationText.short(ago)) ago: \(event.text)"
         }
+    }
+
+    private static func absence(at node: NodeReading) -> String {
         guard let status = node.status, status.lastEventSequence == UInt64(status.events.count) else {
             return "not listed"
         }

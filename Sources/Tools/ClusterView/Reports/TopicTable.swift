@@ -33,9 +33,35 @@ package struct TopicTable: Encodable, Sendable {
         package var state: TopicState?
         /// `TopicCause.cause` of `state`.
         var cause: TopicCondition?
+        /// See `TopicsInUse`. It is false in a table without a `Ranking`.
+        package var isUnhealthy = false
 
         private enum CodingKeys: CodingKey {
             case name, brokers, readQueues, writeQueues, writableQueues, clients, lastAskedMillis, cause
+        }
+    }
+
+    /// The console's order, in which a limit cuts off the idle topics that work.
+    package struct Ranking: Sendable {
+        /// The groups of the table, from top to bottom.
+        enum Place: Int, CaseIterable {
+            case unhealthy, requestedInVain, idleOutage, requested, idle
+        }
+
+        private let inUse: TopicsInUse?
+        private let idleOutages: Set<String>
+
+        /// - Parameter model: nil if the nodes' state is not known.
+        package init(_ model: ClusterModel?) {
+            inUse = model?.topicsInUse
+            idleOutages = Set((model?.nodes ?? []).flatMap { $0.status?.topics?.idleOutages ?? [] })
+        }
+
+        func place(of entry: TopicIndex.Entry) -> Place {
+            if inUse?.isUnhealthy(entry.name) == true { return .unhealthy }
+            if entry.clients > 0, !entry.isListed { return .requestedInVain }
+            if idleOutages.contains(entry.name) { return .idleOutage }
+            return entry.clients > 0 ? .requested : .idle
         }
     }
 
@@ -58,14 +84,6 @@ package struct TopicTable: Encodable, Sendable {
         fileprivate var index: TopicIndex
         fileprivate let callers: (notes: [String], knownForMillis: Int64)
         fileprivate let system: SystemTopics
-        fileprivate var broken: Set<String> = []
-
-        /// Puts the topics first that the nodes' answers to GET_NODE_STATUS report as unwritable.
-        package mutating func putBrokenFirst(_ statuses: [CallResult]) {
-            for report in statuses.compactMap({ $0.document(NodeStatus.self)?.topics }) {
-                broken.formUnion((report.outages ?? []).flatMap(\.topics) + (report.idleOutages ?? []))
-            }
-        }
 
         /// - Parameters:
         ///   - lists: each node's answer to GET_ALL_TOPIC_LIST_FROM_NAMESERVER.
@@ -121,7 +139,7 @@ package struct TopicTable: Encodable, Sendable {
     private static let memoryMillis: Int64 = 3_600_000
 
     package let node: String
-    /// Sorted by name, with `Source.broken` first. Topics that only other nodes have, or that clients ask for in vain, are included.
+    /// Sorted by the `Ranking`, if any, and by name. Topics that only other nodes have, or that clients ask for in vain, are included.
     package private(set) var topics: [Row]
     /// How many topics match, including those beyond the limit.
     package let count: Int
@@ -141,21 +159,21 @@ package struct TopicTable: Encodable, Sendable {
 
     private enum CodingKeys: CodingKey { case node, topics, hidden, hasAllClients, hasAllRoutes, knownForMillis, notes }
 
-    package init(_ search: Search, in source: Source, limit: Int = .max) {
-        var (broken, others, count, hidden) = ([Row](), [Row](), 0, 0)
+    package init(_ search: Search, in source: Source, ranking: Ranking? = nil, limit: Int = .max) {
+        var (places, count, hidden) = (Ranking.Place.allCases.map { _ in [Row]() }, 0, 0)
         for entry in source.index.entries where search.text.matches(entry.name) {
             guard search.includesSystem || !source.system.contains(entry.name) else {
                 hidden += 1
                 continue
             }
             count += 1
-            if source.broken.contains(entry.name) {
-                broken.append(source.row(entry))
-            } else if others.count < limit {
-                others.append(source.row(entry))
-            }
+            let place = ranking?.place(of: entry) ?? .idle
+            guard places[place.rawValue].count < limit else { continue }
+            var row = source.row(entry)
+            row.isUnhealthy = place == .unhealthy
+            places[place.rawValue].append(row)
         }
-        topics = broken.isEmpty ? others : Array((broken + others).prefix(limit))
+        topics = Array(places.joined().prefix(limit))
         (self.count, self.hidden) = (count, hidden)
         (self.source, node) = (source, source.node)
         (hasAllClients, hasAllRoutes) = (source.callers.notes.isEmpty, source.isReady)
