@@ -149,6 +149,19 @@ struct PageLiveTests {
         try page.expect("#in-use", toMatch: "3 of 3 healthy")
     }
 
+    @Test func aListOfTopicsHasItsOwnHeadingAndAWarningItsColour() throws {
+        try session.register("broker-a", host: 1, topics: ["A", "B"])
+        try session.register("broker-b", host: 2, topics: ["A", "B"])
+        try session.setDrain(of: "broker-b", true)
+        try session.connect().route("A").expectOK()
+        let page = try session.open("?lang=zh-CN#clients")
+        try page.expect("#client-list thead", toMatch: "查询的 Topic")
+        try page.click(on: "#client-list a")
+        try page.expect("#route p.odd", toMatch: "broker-b")
+        try page.expect(
+            "getComputedStyle(document.querySelector('#route p.odd')).color !== getComputedStyle(document.body).color")
+    }
+
     @Test func aCountIsThatOfTheWhole() throws {
         try session.register("broker-a", host: 1, topics: (1_000..<3_511).map { "a\($0)" })
         let page = try session.open("#broker=broker-a%3A0")

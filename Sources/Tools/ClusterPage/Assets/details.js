@@ -1,6 +1,6 @@
 // The broker dialog: why each node has a broker in its routes or not, and the broker's topics.
 
-import { hasText, language, short, t } from "./language.js";
+import { hasText, language, listed, short, t } from "./language.js";
 import * as live from "./live.js";
 import { patch } from "./patch.js";
 import { cut, summary } from "./requests.js";
@@ -63,8 +63,10 @@ live.add({
   status: find("why-state"),
   content: [replicaList],
   requests: () => named() && [["explain", named()]],
-  show: ({ replicas }) => {
-    patch(replicaList, replicas.length ? replicas.flatMap(replicaParts) : [make("p", { class: "bad" }, t("broker.unknown"))]);
+  show: ({ replicas, errors }) => {
+    const silent = Object.keys(errors).sort();
+    const absence = silent.length ? t("broker.unknownAtSome", { nodes: listed(silent) }) : t("broker.unknown");
+    patch(replicaList, replicas.length ? replicas.flatMap(replicaParts) : [make("p", { class: "bad" }, absence)]);
     // An election changes the id of an address.
     if (place.address && replicas.length === 1) say(find("why-title"), `${replicas[0].name}:${replicas[0].id}`);
     source = sourceOf(replicas);

@@ -420,7 +420,10 @@ const focusActive = (mayScroll) => {
   const button = body.querySelector(`button[data-row="${active.row}"][data-column="${active.column}"]`);
   // Scrolled away, the focus waits at the box: the next arrow key brings it back.
   (button ?? box).focus({ preventScroll: true });
-  if (mayScroll) button?.scrollIntoView({ block: "nearest", inline: "nearest" });
+  if (!mayScroll) return;
+  // The column of names stays in its place, and would cover the cell.
+  box.style.scrollPaddingLeft = `${heads.firstChild.offsetWidth}px`;
+  button?.scrollIntoView({ block: "nearest", inline: "nearest" });
 };
 
 const chosen = () => shown[active.row] && onExplain(shown[active.row], nodes[active.column]?.name);
