@@ -108,11 +108,11 @@ export const follow = () => { for (const part of parts) part.follow(); };
 
 /// Repeats the requests that are due.
 export const take = (round) => {
-  const wasLost = link === "lost";
+  const hasReconnected = link === "lost" && round.whole;
   link = "live";
   for (const part of parts) {
     // A request from before an outage may never end.
-    if (wasLost) part.cancel();
+    if (hasReconnected) part.cancel();
     part.take(Boolean(round.events || round.findings || round.differences || round.rows || round.gone));
     part.showState();
   }
