@@ -9,6 +9,7 @@ package struct Experiment {
     private let driver: any ExperimentDriver
     private let startedAt: String
     private let environment: [String]
+    private let directory: String?
 
     /// An experiment.
     ///
@@ -16,13 +17,14 @@ package struct Experiment {
     ///   - seed: decides what chance decides; nil = the scenario's.
     ///   - startedAt: UTC text for the report; a simulated run has none, so that the same run has the same report.
     ///   - environment: program and machine, a line each, for the report.
+    ///   - directory: where the histories of arms that have ended are kept; nil = in memory.
     package init(
         scenario: Scenario, driver: any ExperimentDriver, kind: DriverKind, seed: UInt64? = nil, startedAt: String = "",
-        environment: [String] = []
+        environment: [String] = [], directory: String? = nil
     ) {
         (self.scenario, self.driver, self.kind) = (scenario, driver, kind)
         self.startedAt = kind == .simulated ? "" : startedAt
-        self.environment = environment
+        (self.environment, self.directory) = (environment, directory)
         if let seed { self.scenario.seed = seed }
     }
 
@@ -50,7 +52,10 @@ package struct Experiment {
                 history.events.append(event)
                 onProgress(.event(arm, event))
             }
-            let result = ArmFigures.result(history.events, of: scenario, arm: arm)
+            var result = ArmFigures.result(history.events, of: scenario, arm: arm)
+            // A driver may keep the closure.
+            history.events = []
+            if let directory { result.moveHistory(to: directory) }
             onProgress(.finished(result))
             results.append(result)
         }

@@ -97,11 +97,13 @@ struct ExperimentParts {
     func experiment(_ scenario: Scenario) -> Experiment {
         Experiment(
             scenario: scenario, driver: driver(seed: scenario.seed), kind: kind, startedAt: utcTimestamp(),
-            environment: environment(scenario))
+            environment: environment(scenario), directory: folder)
     }
 
-    /// Real processes take signals and children of this process over: one run at a time.
-    func threads(_ jobs: Int?) -> Int { kind == .simulated ? jobs ?? processorCount : 1 }
+    /// Real processes take signals and children of this process over: one run at a time. By default, large runs take turns too.
+    func threads(_ jobs: Int?, for scenarios: [Scenario]) -> Int {
+        kind == .simulated ? jobs ?? scenarios.map(\.parallelRunLimit).reduce(processorCount, min) : 1
+    }
 
     /// Runs a scenario at many moments.
     func result(of written: Scenario, runs: ClosedRange<Int>, jobs: Int?, onRun: (Int) -> Void) throws
@@ -115,11 +117,11 @@ struct ExperimentParts {
                 let progress = ExperimentProgress(scenario, isQuiet: !showsProgress || kind == .simulated)
                 var result = try experiment(scenario).run(onProgress: progress.show)
                 // Nobody looks at the others', which would fill the memory.
-                if place > 0 { for arm in result.arms.indices { result.arms[arm].history = [] } }
+                if place > 0 { for arm in result.arms.indices { result.arms[arm].keepOnlyNotes() } }
                 return result
             }
         }
-        try inOrder(drawn.count, threads: threads(jobs), work: run) { place, result in
+        try inOrder(drawn.count, threads: threads(jobs, for: [written]), work: run) { place, result in
             results.append(try result.get())
             onRun(place + 1)
         }

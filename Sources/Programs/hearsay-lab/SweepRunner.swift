@@ -43,7 +43,8 @@ struct SweepRunner {
         let work = { @Sendable (number: Int) in Result { try record(of: due[number]) } }
         // Real processes need the signals of this thread.
         guard parts.kind == .simulated else { return try inOrder(due.count, threads: 1, work: work, take: take) }
-        try inBackground(due.count, threads: parts.threads(jobs), check: Interruption.check, work: work, take: take)
+        let threads = parts.threads(jobs, for: due.map(\.scenario))
+        try inBackground(due.count, threads: threads, check: Interruption.check, work: work, take: take)
     }
 
     private func record(of job: Job) throws -> Sweep.Record {

@@ -2,8 +2,12 @@
 package struct ArmResult: Hashable, Sendable {
     /// Which.
     package var arm: Arm
-    /// Everything that happened, in the order of time.
-    package var history: [HistoryEvent]
+    /// Everything that happened, in the order of time. After `moveHistory`, each access reads a file.
+    package var history: [HistoryEvent] {
+        get { storage.events }
+        set { storage = .memory(newValue) }
+    }
+    private var storage: Storage
     /// What it comes to; a figure without value was not reached (not noticed, not converged) or does not apply.
     package var figures: [Figure: Double]
     /// For each time that was still running at the end, how long it had lasted by then.
@@ -14,7 +18,32 @@ package struct ArmResult: Hashable, Sendable {
 
     /// An arm's result.
     package init(arm: Arm, history: [HistoryEvent], figures: [Figure: Double]) {
-        (self.arm, self.history, self.figures) = (arm, history, figures)
+        (self.arm, storage, self.figures) = (arm, .memory(history), figures)
+    }
+
+    /// Moves the history to a file in this directory. It stays in memory if that fails, so that the figures are still printed.
+    mutating func moveHistory(to directory: String) {
+        if let file = HistoryFile(history, in: directory) { storage = .file(file) }
+    }
+
+    /// Drops the history except its notes, which report stalls of the host.
+    package mutating func keepOnlyNotes() {
+        history = history.filter { if case .note = $0.kind { true } else { false } }
+    }
+
+    private enum Storage: Hashable {
+        case memory([HistoryEvent])
+        case file(HistoryFile)
+
+        var events: [HistoryEvent] {
+            switch self {
+            case .memory(let events): events
+            case .file(let file): file.events
+            }
+        }
+
+        static func == (one: Storage, other: Storage) -> Bool { one.events == other.events }
+        func hash(into hasher: inout Hasher) { hasher.combine(events) }
     }
 }
 

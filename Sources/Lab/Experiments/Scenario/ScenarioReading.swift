@@ -20,6 +20,8 @@ extension Scenario {
         /// Faults that these come to when they repeat.
         static let plannedFaults = 1_000
         static let checks = 100
+        /// See `messagesPerArm`. An arm of this size needs about 400 MiB.
+        static let messages = 500_000
         static let titleLength = 200
         static let questionLength = 2_000
     }
@@ -203,6 +205,12 @@ private struct ScenarioReader {
         let probes = root.mapping(.probes, of: ProbesKey.self)
         if probes.isGiven(.drainAfter) {
             scenario.drainAfter = probes.duration(.drainAfter, in: ProbeConfiguration.drainRange, default: .seconds(8))
+        }
+        if case let count = scenario.messagesPerArm, count > Scenario.Limits.messages {
+            root.report(
+                .clients,
+                "one arm would have about \(count) messages (sends, reads and route lookups), and the limit is "
+                    + "\(Scenario.Limits.messages); lower duration, or the rate or count of the clients")
         }
         var words = PartyWords(scenario)
         for name in words.clashes {
