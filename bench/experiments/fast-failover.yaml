@@ -26,13 +26,14 @@ arms: [stock, off, protect]
 faults:
   - {at: 14s, for: 170s, powerLoss: broker-a}
 
+# Real clients do not report drained groups, so no check uses routeStale.
 checks:
-  # The silence counts from the last answer to a probe, at most 2 s before the fault. One route poll follows.
-  - {routeStale: at least 3s, in: [off, protect]}
-  - {routeStale: at most 9s, in: [off, protect]}
-  # Meanwhile a producer loses at most one send in 3 s.
+  # The drain and one route poll take 3 to 9 s. Meanwhile a producer loses at most one send in 3 s.
   - {sendsFailed: at least 3, in: [off, protect]}
   - {sendsFailed: at most 15, in: [off, protect]}
+  # Half of ten sends a second go to the dead master in that time, and wait for about 1.5 s.
+  - {sendTimeLost: at least 20s, in: [off, protect]}
+  - {sendTimeLost: at most 70s, in: [off, protect]}
   # The fast poll alone helps little, because the broker stays until its timeout.
-  - {routeStale: at least 85s, in: [stock]}
+  - {deadServed: at least 85s, in: [stock]}
   - {sendsFailed: at least 80, in: [stock]}

@@ -24,6 +24,9 @@ package struct ExperimentError: Error, Hashable, Sendable, CustomStringConvertib
     /// A sentence, and what to do.
     package var description: String
 
+    /// SIGINT, SIGTERM or SIGHUP has ended an arm. Nothing more may be run.
+    package static let interrupted = ExperimentError("interrupted")
+
     /// An error.
     package init(_ description: String) { self.description = description }
 }

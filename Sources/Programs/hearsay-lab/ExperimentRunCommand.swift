@@ -89,6 +89,9 @@ struct ExperimentRunCommand: LongRunningCommand {
             prepared = prepared.map { $0.running(on: installation.versions, arms: try? changes.chosenArms()) }
             try announce(prepared, on: installation)
         }
+        for scenario in prepared {
+            for sentence in scenario.unjudgeableChecks { printError("\(scenario.name): warning: \(sentence)") }
+        }
         // A reader such as `head` must not end the program between printing and saving.
         signal(SIGPIPE, SIG_IGN)
         var worst: Int32 = 0
@@ -98,6 +101,7 @@ struct ExperimentRunCommand: LongRunningCommand {
             } catch let error as ExperimentError {
                 lines(of: "hearsay: \(scenario.name) could not be run: \(error)").forEach(printError)
                 worst = 2
+                if error == .interrupted { break }
             }
         }
         if worst > 0 { throw ExitCode(worst) }

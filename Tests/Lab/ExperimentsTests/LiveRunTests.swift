@@ -275,6 +275,32 @@ import Testing
         #expect(namespaces(of: directory) == [])
     }
 
+    /// The signal comes when the arm has reached its end, and its processes are about to be stopped.
+    @Test(.slow) func aSignalWhileAnArmStopsIsNotLost() throws {
+        let directory = TemporaryDirectory()
+        #expect(throws: ExperimentError.interrupted) {
+            try driver(directory).run(.off, of: scenario([], duration: .seconds(1), arm: .off)) { event in
+                if event.kind == .ended { kill(getpid(), SIGTERM) }
+            }
+        }
+        #expect(processes(with: directory.path) == [])
+    }
+
+    @Test(.slow) func aSignalAlsoEndsTheScenariosThatFollow() throws {
+        let directory = TemporaryDirectory()
+        let files = try ["first", "second"].map {
+            try directory.write(shortScenario($0, "kill: broker-a"), to: "\($0).yaml")
+        }
+        let process = try NodeProcess(
+            ProductsDirectory.executable("hearsay"),
+            arguments: ["experiment", "run"] + files
+                + ["--driver", "live", "--set", "duration=1h", "--output", directory.path])
+        try #require(poll(within: .seconds(120)) { text(of: directory.file("first/work/off/ns-1.log")) != nil })
+        process.signal(SIGTERM)
+        #expect(try process.waitForExit(within: .seconds(60)) == .exit(2))
+        #expect(!process.errorText.contains("second"), "\(process.errorText)")
+    }
+
     /// The numbers of the processes with this text on their command line.
     private func processes(with text: String) -> [String] {
         let numbers = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []

@@ -121,6 +121,6 @@ import Testing
             ])
         #expect(
             scenario.checks[1].bound == .atMostOf(.apache, factor: 1) && scenario.checks[1].text.hasSuffix("of apache"))
-        expect(scenario.warnings, "cannot pass: unanswered")
+        expect(scenario.unjudgeableChecks, "cannot pass: unanswered")
     }
 }

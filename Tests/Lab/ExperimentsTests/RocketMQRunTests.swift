@@ -84,12 +84,26 @@ import Testing
         #expect(poll(within: .seconds(60)) { running() == 0 })
     }
 
+    /// The substitute's compiler takes ten minutes.
+    @Test func aSignalDoesNotWaitForTheCompiler() throws {
+        let rocketMQ = try SubstituteRocketMQ()
+        let process = try rocketMQ.start(["--quiet"], environment: ["SUBSTITUTE_HANG": "javac"])
+        let log = "\(rocketMQ.results)/work/apache/javac.log"
+        try #require(poll(within: .seconds(120)) { text(of: log) != nil }, "\(process.errorText)")
+        // This comes before anything runs.
+        #expect(process.errorText.contains("cannot pass: unanswered"))
+        process.signal(SIGTERM)
+        #expect(try process.waitForExit(within: .seconds(60)) == .exit(2))
+        #expect(process.errorText.hasSuffix("interrupted\n"))
+    }
+
     @Test func aJVMThatExitsShowsItsLastLines() throws {
         let rocketMQ = try SubstituteRocketMQ()
         let process = try rocketMQ.start(["--quiet"], environment: ["SUBSTITUTE_CRASH": "ns-2"])
         #expect(try process.waitForExit(within: .seconds(120)) == .exit(2))
+        // The first line names the check that real clients cannot measure.
         #expect(
-            process.errorText == """
+            process.errorText.drop { $0 != "\n" }.dropFirst() == """
                 hearsay: restart could not be run: ns-2 exited unexpectedly: exit status 1. \
                 The last lines of \(rocketMQ.results)/work/apache/ns-2.log:
                     java.lang.OutOfMemoryError: Java heap space

@@ -1,7 +1,6 @@
 import Basics
 import EventLoop
 import Glibc
-import Platform
 
 /// Runs an arm on real processes of this machine, with proxies between them that make their links as bad as told.
 ///
@@ -53,19 +52,20 @@ package final class LiveDriver: ExperimentDriver {
         allowOpenFiles()
         if claim == nil { claim = try WorkDirectory.Claim(setting.workDirectory) }
         setting.workDirectory = claim?.path ?? setting.workDirectory
+        let request = StopRequest()
+        let failure: String?
         do {
             let loop = try EventLoop()
-            let run = LiveRun(loop, setting, arm, scenario, onEvent)
+            let run = LiveRun(loop, setting, arm, scenario, request, onEvent)
             run.start()
             loop.run()
-            if let failure = run.failure { throw ExperimentError(failure) }
-        } catch let error as PlatformError {
-            throw ExperimentError(error.description)
-        } catch let error as ExperimentError {
-            throw error
+            failure = run.failure
         } catch {
-            throw ExperimentError("\(error)")
+            failure = "\(error)"
         }
+        request.end()
+        if request.hasCome { throw .interrupted }
+        if let failure { throw ExperimentError(failure) }
     }
 
     /// Removes the files and outputs of its arms.

@@ -24,6 +24,7 @@ final class LiveRun {
     let processes: LocalProcesses<Party>
     let links: LocalLinks<Party>
     let calls: OperatorCalls
+    let stopRequest: StopRequest
     var cluster: LiveCluster
     /// Faults that have begun and not ended, by index.
     var active: Set<Int> = []
@@ -63,6 +64,7 @@ final class LiveRun {
     private var nextStatusAt = Instant.zero
     private var isStopping = false
     private lazy var timer = loop.makeTimer { [weak self] in self?.advance() }
+    private lazy var stopTimer = loop.makeTimer { [weak self] in self?.stopIfRequested() }
     private(set) lazy var stalls = StallWatch(
         platform: loop, sendTimeout: .seconds(3) / min(scenario.timeScale, ClientRun.clockRateLimit)
     ) { [weak self] late in
@@ -78,7 +80,7 @@ final class LiveRun {
 
     /// Between two lines that say what the start waits for.
     private static let statusInterval = Duration.seconds(10)
-    /// Between two looks whether the cluster is ready.
+    /// Between two looks whether the cluster is ready, or a signal has come.
     private static let lookInterval = Duration.milliseconds(50)
     /// Between SIGTERM and SIGKILL at the end; nothing that happens then is of interest.
     private static let grace = Duration.milliseconds(500)
@@ -88,10 +90,11 @@ final class LiveRun {
     private static let observations = 4
 
     init(
-        _ loop: EventLoop, _ setting: LiveSetting, _ arm: Arm, _ scenario: Scenario,
+        _ loop: EventLoop, _ setting: LiveSetting, _ arm: Arm, _ scenario: Scenario, _ stopRequest: StopRequest,
         _ onEvent: @escaping (HistoryEvent) -> Void
     ) {
         (self.loop, self.setting, self.arm, self.scenario, self.onEvent) = (loop, setting, arm, scenario, onEvent)
+        self.stopRequest = stopRequest
         var random = SeededGenerator(seed: setting.seed)
         let supervisor = Supervisor(platform: loop)
         processes = LocalProcesses(supervisor)
@@ -105,9 +108,6 @@ final class LiveRun {
             scenario: scenario, arm: arm, directory: "\(setting.workDirectory)/\(arm.rawValue)", places: LivePlaces(),
             advertised: [], seed: random.next())
         loop.onSignal(SIGCHLD) { supervisor.childEnded() }
-        for signal in stopSignals(and: SIGINT, SIGHUP) {
-            loop.onSignal(signal) { [weak self] in self?.fail("interrupted") }
-        }
         processes.onState = { [weak self] party, state in self?.states.take(.init(state), of: party) }
         states.onState = { [weak self] party, state in self?.record(.process(party, state)) }
         states.onTimeout = { [weak self] party in
@@ -126,6 +126,7 @@ final class LiveRun {
             (stepBegan, nextStatusAt) = (loop.now, loop.now + Self.statusInterval)
             startObserver()
             timer.start(at: loop.now)
+            stopIfRequested()
         } catch {
             fail("\(error)")
         }
@@ -304,6 +305,10 @@ final class LiveRun {
     func fail(_ reason: String) {
         if failure == nil, !isStopping { failure = reason }
         stop()
+    }
+
+    private func stopIfRequested() {
+        if stopRequest.hasCome { stop() } else { stopTimer.start(at: loop.now + Self.lookInterval) }
     }
 
     private func stop() {

@@ -108,7 +108,11 @@ enum WorkDirectory {
     }
 
     /// Runs a program to its end, with its output in a file, and returns whether it succeeded.
-    static func run(_ program: String, _ arguments: [String], output: String) throws(ExperimentError) -> Bool {
+    ///
+    /// - Parameter request: for a program that can take long, which is then killed when the request comes.
+    static func run(_ program: String, _ arguments: [String], output: String, until request: StopRequest? = nil)
+        throws(ExperimentError) -> Bool
+    {
         let child: ChildProcess
         do {
             child = try ChildProcess.start(name: program, executable: program, arguments: arguments, output: output)
@@ -116,6 +120,11 @@ enum WorkDirectory {
             throw ExperimentError(error.description)
         }
         var status: Int32 = 0
+        while let request {
+            if waitpid(child.processID, &status, WNOHANG) != 0 { return status == 0 }
+            if request.hasCome { kill(-child.processID, SIGKILL) }
+            usleep(20_000)
+        }
         while waitpid(child.processID, &status, 0) < 0, errno == EINTR {}
         return status == 0
     }

@@ -33,7 +33,7 @@ final class RocketMQPrograms: LivePrograms {
         try WorkDirectory.make(commands.classes)
         try WorkDirectory.write(String(cString: hearsay_lab_client()), to: commands.clientSource)
         let (arguments, log) = (BoundChild.arguments(commands.compilation), "\(run.cluster.directory)/javac.log")
-        guard try WorkDirectory.run(commands.launcher, arguments, output: log) else {
+        guard try WorkDirectory.run(commands.launcher, arguments, output: log, until: run.stopRequest) else {
             throw ExperimentError(
                 "javac cannot compile the client with RocketMQ \(installation.versions.rocketMQ); "
                     + "it needs all jars of a release from 4.9 on. \(WorkDirectory.lastLines(of: log))")

@@ -6,11 +6,22 @@ extension Scenario {
         var scenario = self
         (scenario.realPrograms, scenario.timeScale, scenario.arms) = (programs, 1, chosen ?? [.apache, .protect])
         scenario.replace(.stock, with: .apache)
-        for check in scenario.checks {
-            guard let reason = scenario.reasonNotMeasured(check.figure) else { continue }
-            scenario.warnings.append("the check \"\(check.text)\" cannot pass: \(check.figure.rawValue) \(reason)")
-        }
         return scenario
+    }
+
+    /// Why no run with these arms and programs can pass its checks, a sentence each.
+    package var unjudgeableChecks: [String] {
+        let due = checks.filter { $0.arms.contains(where: arms.contains) }
+        if due.isEmpty, !checks.isEmpty {
+            return ["no check applies to the arms that run, so the run cannot pass; change --arms"]
+        }
+        return due.compactMap { check in
+            var reason = reasonNotMeasured(check.figure).map { "\(check.figure.rawValue) \($0)" }
+            if reason == nil, case .atMostOf(let other, _) = check.bound, !arms.contains(other) {
+                reason = "the arm \(other.rawValue) does not run; add it to --arms"
+            }
+            return reason.map { "the check \"\(check.text)\" cannot pass: \($0)" }
+        }
     }
 
     /// Replaces an arm in the list of arms and in the checks.

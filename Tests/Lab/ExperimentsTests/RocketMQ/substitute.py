@@ -3,7 +3,7 @@
 
 It exits with a difference if its command line or its files are not those of expected.txt. Otherwise it starts a
 stand-in slowly, or writes the lines of a LabClient. SUBSTITUTE_HEARSAY is the program hearsay, and SUBSTITUTE_ROCKETMQ
-is DIR. The process that SUBSTITUTE_CRASH names exits with a stack trace.
+is DIR. The process that SUBSTITUTE_CRASH names exits with a stack trace. With SUBSTITUTE_HANG, javac hangs.
 """
 
 import difflib
@@ -143,6 +143,8 @@ def main():
     if ARGUMENTS == ["-version"]:
         print('openjdk version "17.0.99" 2025-04-15', file=sys.stderr)
     elif Path(sys.argv[0]).name == "javac":
+        if "SUBSTITUTE_HANG" in os.environ:
+            time.sleep(600)
         source = Path(ARGUMENTS[-1])
         check("javac", source.parent, "HOME", [])
         original = HERE.parents[3] / "Sources/Lab/Experiments/RocketMQ/LabClient.java"
