@@ -77,6 +77,48 @@ import Testing
         #expect(try demo.terminate() == .exit(0))
     }
 
+    @Test(.slow, .enabled(if: isBrowserWanted, "chromium is not installed"))
+    func theConsoleTellsTheStoryAndItsSwitchesStayInPlace() throws {
+        let (demo, browser) = (try start(), try Browser())
+        let page = try BrowserPage(in: browser)
+        let url = try demo.line { $0.firstMatch(of: /http:\S+/).map { String($0.0) } }
+        try page.open(url: url)
+        try page.wait(for: 2, "#picture .group")
+        let places = try page.placesOfSwitches()
+        try demo.line(within: Self.limit) { $0.contains("The story has ended") ? () : nil }
+
+        try page.open(url: url)
+        try page.wait(for: "broker-a was cut from ns-1", in: "#demo-step")
+        try page.wait(for: "so more messages are sent", in: "#demo caption")
+        try page.wait(for: "Served by hearsay demo,", in: "footer")
+        try page.wait(for: "✓ Every queue has one reader", in: "#picture .summary")
+        #expect(try page.placesOfSwitches() == places)
+
+        try page.act("Pause broker-a:0")
+        try page.wait(for: "Nobody reads these 4 queues", in: "#picture .summary")
+        try page.act("Resume broker-a:0", "Kill ns-1", "Kill ns-2", "Kill ns-3")
+        try page.wait(for: "No node responds", in: "#picture .summary")
+        try page.waitUntilAll(9, are: "unknown")
+        #expect(try page.texts("#rows .ghost") == [])
+        #expect(try page.placesOfSwitches() == places)
+
+        try page.click(on: "#gossip")
+        try page.wait(for: "Turn gossip on", in: "#gossip")
+        try page.act("Kill broker-a:0", "Kill broker-b:0", "Kill broker-b:1")
+        try page.wait(for: "Nobody reads these 8 queues", in: "#picture .summary")
+        #expect(try page.placesOfSwitches() == places)
+        #expect(try demo.terminate() == .exit(0))
+    }
+
+    @Test func theHelpAndTheStoryNameOneDuration() throws {
+        let help = try NodeProcess(ProductsDirectory.executable("hearsay"), arguments: ["demo", "--help"])
+        let promised = try help.line { $0.firstMatch(of: /Show in (\d+ s)/).map { String($0.1) } }
+        let demo = try start()
+        try demo.line { $0.contains("Console:") ? () : nil }
+        #expect(demo.outputLines.joined(separator: " ").contains("takes about \(promised)"))
+        #expect(try demo.terminate() == .exit(0))
+    }
+
     private static func inOwnNetwork(_ script: String) throws -> NodeProcess {
         let unshare = "PATH=$PATH:/usr/sbin exec unshare -rnpf --kill-child --mount-proc bash -ec \"$0\" \"$1\""
         return try NodeProcess(

@@ -181,6 +181,36 @@ struct PageSwitchTests {
         #expect(try run.terminate() == .exit(0))
     }
 
+    @Test func theSwitchesStayInPlace() throws {
+        let (_, run, browser, page) = try started()
+        let before = try page.placesOfSwitches()
+        try page.act("Kill ns-2", "Pause broker-b:0", "Cut the link from broker-a:0 to ns-1")
+        try page.wait(for: "ns-2 does not answer", in: "#problems")
+        try page.wait(for: 1, "#board-rows .state.paused")
+        try page.evaluate("document.getElementById('switch-answer').textContent = 'A failure'")
+        #expect(try page.placesOfSwitches() == before)
+        #expect(browser.complaints == [])
+        #expect(try run.terminate() == .exit(0))
+    }
+
+    @Test func aFailureIsShownUntilSomethingChanges() throws {
+        let (cluster, run, browser, page) = try started()
+        let isCleared = "document.getElementById('switch-answer').textContent === ''"
+        // The button asks for what is done already, as the second click of a double click does.
+        try page.evaluate("((one) => { one.deed = 'restart'; one.click(); })(\(BrowserPage.button("Kill ns-3")))")
+        try page.wait(for: "The action failed: ns-3 runs", in: "#switch-answer")
+        try page.act("Kill ns-2")
+        try page.wait(until: isCleared)
+
+        #expect(try run.terminate() == .exit(0))
+        try page.act("Kill ns-1")
+        try page.wait(for: "The action failed", in: "#switch-answer")
+        let again = try cluster.run()
+        try page.wait(until: isCleared)
+        #expect(try again.terminate() == .exit(0))
+        withExtendedLifetime(browser) {}
+    }
+
     /// Without the page's token and origin nothing is switched, and no node has switches.
     @Test func nobodyElseSwitches() throws {
         let cluster = try PageCluster(groups: [])
@@ -211,6 +241,33 @@ struct PageSwitchTests {
         // What is dead cannot be killed.
         #expect(try poll { try post(path, port: cluster.page.port, "X-Hearsay-Token: \(token)\r\n") == 409 })
         #expect(try run.terminate() == .exit(0))
+    }
+}
+
+extension BrowserPage {
+    fileprivate static func button(_ label: String) -> String { "document.querySelector(`[aria-label='\(label)']`)" }
+
+    /// Presses the switches with these labels, each as soon as it exists.
+    func act(_ labels: String...) throws {
+        for label in labels {
+            try wait(until: "\(Self.button(label)) !== null")
+            try evaluate("\(Self.button(label)).click()")
+        }
+    }
+
+    /// Where each switch is on the page, in a phone, a tablet and a wide window. The page must not scroll sideways in any.
+    func placesOfSwitches() throws -> [String] {
+        try [360, 800, 1400].map { width in
+            try resize(width: width, height: 900)
+            // The picture follows the window in the next frame.
+            try evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+            #expect(try evaluate("document.documentElement.scrollWidth <= innerWidth") == .boolean(true), "\(width)")
+            return try text(
+                """
+                [...document.querySelectorAll('#switches button:not([hidden])')].map((one) => one.getBoundingClientRect())
+                  .map(({ x, y, width }) => [x, y + scrollY, width].map(Math.round)).join(' ')
+                """) ?? ""
+        }
     }
 }
 

@@ -7,7 +7,7 @@ import NodeStartup
 /// `hearsay demo`: `hearsay run` with a built-in cluster, clients and a story.
 struct DemoCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
-        commandName: "demo", abstract: "Show in 90 s what one failed link does to consumers, without and with gossip.",
+        commandName: "demo", abstract: "Show in 75 s what one failed link does to consumers, without and with gossip.",
         discussion: "Runs three nodes, and models of brokers and clients, on free loopback ports. It needs no file.")
 
     @Flag(help: "Exit after the story.") var once = false

@@ -77,7 +77,8 @@ final class RunSession {
         _ loop: EventLoop, _ cluster: ClusterConfiguration, _ processes: any PageSwitches, at addresses: [Address],
         _ sign: RequestSigner?
     ) throws(PlatformError) -> PageServer? {
-        var site = PageSite(cluster: cluster.name, server: "hearsay run") { cluster.nodes.map { ($0.name, $0.listen) } }
+        let command = processes.positions.demo == nil ? "hearsay run" : "hearsay demo"
+        var site = PageSite(cluster: cluster.name, server: command) { cluster.nodes.map { ($0.name, $0.listen) } }
         site.interval = pollInterval
         site.sign = sign
         for address in addresses {

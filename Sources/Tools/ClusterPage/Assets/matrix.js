@@ -109,7 +109,8 @@ export const take = (round, findings) => {
   for (const [number, column, cell] of round.cells ?? []) if (rows.has(number)) rows.get(number).cells[column] = cell;
   for (const number of round.gone ?? []) {
     const row = rows.get(number);
-    if (row) [row.goneAt, row.cells] = [round.t, row.cells.map(() => ["gone"])];
+    // A node that does not respond has not removed the broker, as far as anybody knows.
+    if (row) [row.goneAt, row.cells] = [round.t, nodes.map(({ up }) => [up ? "gone" : "unknown"])];
   }
   dropGhosts(round);
   nodes.forEach((node, index) => {
@@ -329,7 +330,7 @@ const drawRow = (element, index, now) => {
   say(id, `:${row.id}`);
   // A narrow screen has no columns for these.
   say(whereabouts, [box.classList.contains("clusters") && row.cluster, twins.has(`${row.name}:${row.id}`) && row.address].filter(Boolean).join(" "));
-  mark(element, "class", row.goneAt !== undefined || isLost(row) ? "ghost" : isTroubled(row) ? "troubled" : false);
+  mark(element, "class", row.cells.some(([kind]) => kind === "gone") || isLost(row) ? "ghost" : isTroubled(row) ? "troubled" : false);
   mark(head, "title", `${row.name}:${row.id} ${row.address}`);
   say(clusterName, row.cluster);
   say(role, t(`role.${roleIn(row)}`));

@@ -2,6 +2,7 @@
 
 import { t } from "./language.js";
 import { across } from "./picture-layout.js";
+import { isHalted } from "./switches.js";
 import { path, shape, text } from "./svg.js";
 
 const padding = 12;
@@ -30,19 +31,21 @@ const box = (place, look, title, remark, queues) => {
   ]);
 };
 
-/// The last box: the queues that nobody reads, or else whether each queue has one reader.
-const summary = (groups, place) => {
+/// The last box: the queues that nobody reads, or else whether each queue has one reader and the routes are current.
+const summary = (groups, nodes, place) => {
   const readers = groups.flatMap(([, queues]) => queues.map(({ length }) => length));
   const count = readers.filter((one) => one === 0).length;
   if (count) {
     const unread = groups.map(([group, queues]) => [group, queues.map(({ length }) => length ? "" : "unread")]);
     return box(place, "summary failed", `✕ ${t("demo.unread", { count })}`, "", unread);
   }
+  if (!nodes.some(({ up }) => up)) return box(place, "summary failed", `✕ ${t("demo.noNodes")}`, "", []);
   return readers.length > 0 && readers.every((one) => one === 1) && box(place, "summary healthy", `✓ ${t("demo.oneReader")}`, "", []);
 };
 
 export const consumers = ({ members, owners }, nodes, places) => {
-  const groups = Object.keys(owners).sort().map((group) => [group, owners[group]]);
+  // Members keep the queues of a master that does not run, but cannot read them.
+  const groups = Object.keys(owners).sort().map((group) => [group, owners[group].map((readers) => isHalted(`${group}:0`) ? [] : readers)]);
   const parts = members.flatMap(({ node, route }, index) => {
     const [place, number] = [places.members[index], index + 1];
     const queues = groups.map(([group, readers]) => {
@@ -58,5 +61,5 @@ export const consumers = ({ members, owners }, nodes, places) => {
       box(place, "member", title, count > 0 && `▲ ${t("demo.readTwice", { count })}`, queues),
     ];
   });
-  return [...parts, summary(groups, places.members.at(-1))];
+  return [...parts, summary(groups, nodes, places.members.at(-1))];
 };

@@ -1,4 +1,7 @@
 // `hearsay run` and `hearsay demo` only: links that can be cut, processes that can be paused, killed and started again.
+//
+// A control never moves, because the next click would hit another one. Whatever grows and shrinks stands below the controls, and a
+// text above or among them has the room of its longest form.
 
 import { t } from "./language.js";
 import { find, keep, make, mark, say } from "./words.js";
@@ -13,8 +16,20 @@ const key = (from, to) => JSON.stringify([from, to]);
 /// Whether one of a broker's and a node's links to each other is cut.
 export const isCut = (broker, node) => cuts.has(key(broker, node)) || cuts.has(key(node, broker));
 
+/// Whether a process is paused or stopped.
+export const isHalted = (name) => positions.parties.some((party) => party.name === name && party.state !== "up");
+
+/// Shows a text in the room of the largest of `all`.
+export const sayOneOf = (element, text, all) => {
+  element.classList.add("steady");
+  if (!element.firstChild) element.append(make("span"), ...all.map((one) => make("span", { "data-room": one })));
+  say(element.firstChild, text);
+};
+
+/// Takes the token of a new connection.
 export const allow = (word) => {
   token = word;
+  say(find("switch-answer"), "");
   find("switches").hidden = !word;
 };
 
@@ -40,10 +55,11 @@ const toggle = (from, to, arrow) => {
   return button;
 };
 
-const action = (name) => {
+/// A button that does one of `deeds` to a process.
+const action = (name, ...deeds) => {
   const button = make("button", { type: "button", class: "act" });
   button.show = (what, isOff) => {
-    say(button, t(`action.${what}`));
+    sayOneOf(button, t(`action.${what}`), deeds.map((deed) => t(`action.${deed}`)));
     mark(button, "aria-label", `${t(`action.${what}`)} ${name}`);
     button.deed = what;
     button.disabled = isOff;
@@ -53,9 +69,9 @@ const action = (name) => {
 };
 
 const makeRow = (party, nodes) => {
-  const pause = action(party.name);
-  const kill = action(party.name);
-  const state = make("span", { class: "state" });
+  const pause = action(party.name, "pause", "resume");
+  const kill = action(party.name, "kill", "restart");
+  const state = make("span", { class: "state" }, make("span"));
   const row = make("tr", {}, make("th", { scope: "row" }, party.name), make("td", {}, state), make("td", {}, pause, kill));
   const toggles = [];
   for (const node of nodes) {
@@ -72,7 +88,7 @@ const makeRow = (party, nodes) => {
     row.append(cell);
   }
   row.show = (now) => {
-    say(state, t(`process.${now.state}`));
+    sayOneOf(state.firstChild, t(`process.${now.state}`), ["up", "paused", "down"].map((one) => t(`process.${one}`)));
     mark(state, "class", `state ${now.state}`);
     pause.show(now.state === "paused" ? "resume" : "pause", now.state === "down");
     kill.show(now.state === "down" ? "restart" : "kill", false);
@@ -83,6 +99,8 @@ const makeRow = (party, nodes) => {
 
 /// Takes how everything is.
 export const take = (now) => {
+  // The reason of a failed action is about the state at that time.
+  if (JSON.stringify([now.parties, now.cuts]) !== JSON.stringify([positions.parties, positions.cuts])) say(find("switch-answer"), "");
   positions = now;
   links = new Set(now.links.map(([from, to]) => key(from, to)));
   cuts = new Set(now.cuts.map(([from, to]) => key(from, to)));
@@ -96,4 +114,4 @@ export const take = (now) => {
 };
 
 find("heal").addEventListener("click", () => change({ do: "healAll" }));
-find("gossip").addEventListener("click", (event) => change({ do: event.target.value }));
+find("gossip").addEventListener("click", (event) => change({ do: event.currentTarget.value }));
