@@ -191,6 +191,8 @@ struct PageSwitchTests {
         #expect(try page.placesOfSwitches() == before)
         #expect(browser.complaints == [])
         #expect(try run.terminate() == .exit(0))
+        try page.wait(for: 1, "body.lost")
+        #expect(try page.placesOfSwitches() == before)
     }
 
     @Test func aFailureIsShownUntilSomethingChanges() throws {
