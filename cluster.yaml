@@ -29,7 +29,7 @@ gossip:
   # To change the key of a running cluster, follow "Rotate the gossip key" in docs/operations.md.
   # preSharedKeys: [gossip.key]
 
-# Fast failover; docs/fast-failover.md has its price.
+# Fast failover; docs/gossip-modes.md has its price.
 # probes: {drainAfter: 5s}
 
 # How often brokers register. Nodes derive their gossip and failure detection timeouts from it.

@@ -60,6 +60,23 @@ import Testing
         #expect(pages.filter { !links.contains($0) } == [])
     }
 
+    /// An alert with several rules begins with its first one.
+    @Test func theSectionOfAnAlertBeginsWithItsSeverityAndDelay() throws {
+        let rules = try #require(text(of: Repository.path("deploy/monitoring/hearsay.rules.yml")))
+        let page = try #require(text(of: Repository.path("docs/alerts.md")))
+        var seen: Set<Substring> = []
+        for rule in rules.split(separator: "- alert: ").dropFirst() {
+            let name = rule.prefix(while: \.isLetter)
+            guard seen.insert(name).inserted else { continue }
+            let severity = try #require(rule.firstMatch(of: /severity: (\w+)/)).1.capitalized
+            let delay = rule.firstMatch(of: /\sfor: (\d+)([sm])\n/).map { "after \($0.1) \($0.2 == "m" ? "min" : "s")" }
+            let opening = "### \(name)\n\n\(severity) \(delay ?? "at once"). "
+            let isThere = page.contains(opening)
+            #expect(isThere, "\(opening)")
+        }
+        #expect(seen.count > 30)
+    }
+
     @Test func thePagesThatProgramsAndAlertsNameExist() throws {
         let files = Repository.files(
             in: ["Sources", "deploy"], endings: [".swift", ".js", ".json", ".yml", ".yaml", ".in"])

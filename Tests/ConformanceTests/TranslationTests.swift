@@ -8,8 +8,8 @@ import Testing
     /// The English pages that docs/guide.zh-CN.md condenses.
     private static let pagesOfTheGuide = [
         "docs/migration.md", "docs/deploying.md", "docs/operations.md", "docs/configuration.md", "docs/gossip-modes.md",
-        "docs/routing.md", "docs/upgrading.md", "docs/troubleshooting.md", "docs/security.md", "deploy/README.md",
-        "docs/getting-started.md", "docs/fast-failover.md", "README.md", "docs/doctor.md",
+        "docs/routing.md", "docs/troubleshooting.md", "docs/security.md", "deploy/README.md",
+        "docs/getting-started.md", "README.md", "docs/doctor.md",
         "docs/monitoring.md", "docs/alerts.md", "docs/topics.md", "docs/lab/survey.md", "docs/lab/README.md",
     ]
 

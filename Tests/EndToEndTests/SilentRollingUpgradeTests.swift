@@ -2,7 +2,7 @@ import TestSupport
 import TestTraits
 import Testing
 
-/// Replaces nodes of the newest release while a master is paused, as docs/upgrading.md describes it.
+/// Replaces nodes of the newest release while a master is paused, as docs/operations.md describes it.
 ///
 /// broker-a stays healthy, and broker-b falls silent. Both have `orders`, and only broker-b has `payments`.
 @Suite(.slow, .ownThread, .needsReleases) struct SilentRollingUpgradeTests {

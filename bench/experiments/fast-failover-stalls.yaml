@@ -1,4 +1,4 @@
-# The price of fast-failover.yaml; docs/fast-failover.md has the results.
+# The price of fast-failover.yaml; docs/gossip-modes.md explains it.
 name: fast-failover-stalls
 title: Short stalls move keys under fast failover
 question: >

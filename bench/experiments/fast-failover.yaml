@@ -1,4 +1,4 @@
-# This set-up was also measured with real RocketMQ; docs/fast-failover.md has the results and the price.
+# This set-up was also measured with real RocketMQ; docs/comparison.md has the results.
 name: fast-failover
 title: A master loses power, with a drain after 5 s and a route poll of 3 s
 question: >

@@ -6,7 +6,7 @@
 # optional. Every `by` and `on` lists all four, so that one cluster neither raises nor suppresses the alerts of another.
 #
 # An alert is critical if clients fail now. It has the level of the least harmful problem that raises it
-# (docs/problems.md); a notice is `info`.
+# (docs/monitoring.md); a notice is `info`.
 #
 # One cause raises one alert, and HearsayTopicsUnwritable if topics in use depend on it.
 # Alerts about brokers are therefore aggregated over the nodes. Up to five brokers get an alert

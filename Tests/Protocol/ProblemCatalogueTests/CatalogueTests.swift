@@ -4,7 +4,7 @@ import Testing
 
 @testable import ProblemCatalogue
 
-/// The catalogue is complete, and the files made from it are current. `HEARSAY_REWRITE=1` rewrites them.
+/// The catalogue is complete, and the list of its sentences is current. `HEARSAY_REWRITE=1` rewrites that list.
 @Suite struct CatalogueTests {
     private func texts(_ problem: Problem) -> [Problem.Text] {
         [problem.one, problem.several].compactMap { $0 }.flatMap { [$0.sentence, $0.advice] }
@@ -102,51 +102,5 @@ import Testing
             }
         }
         try expect(lines, in: "Tests/Protocol/ProblemCatalogueTests/sentences.txt")
-    }
-
-    @Test func troubleshootingPage() throws {
-        var values = Dictionary(
-            uniqueKeysWithValues: Statement.Parameter.allCases.map { ($0, $0.rawValue.uppercased()) })
-        values.merge([
-            .subject: "NAME", .argument: "NAME", .nodes: "NODE", .number: "N", .seconds: "N", .detail: "", .expired: "",
-        ]) {
-            $1
-        }
-        // Problems with the same level, alert and advice share a row.
-        var rows: [(sentences: String, rest: String)] = []
-        for problem in Problem.allCases {
-            values[.detail] = required(problem.one.sentence.english).contains("detail") ? "DETAIL" : nil
-            values[.argument] = [.topicOutage, .droppedTopics].contains(problem.kind) ? "TOPIC" : "NAME"
-            values[.commands] = "`\(problem == .droppedTopics ? Problem.commandsOfSpread : Problem.commandsByHand)`"
-            values[.deletion] = "`hearsay admin topic delete TOPIC --broker NAME`"
-            // The ordinary message lacks "at NODE only", and a reader searches for that message.
-            let forms = texts(problem).map { $0.english.replacing("[ at {nodes*} only]", with: "") }
-            let cells = forms.map {
-                Template.fill($0, values).replacing(/`.*?`|--[\w\-]+|<[A-Z]+>/) {
-                    $0.0.first == "`" ? "\($0.0)" : "`\($0.0)`"
-                }
-            }
-            let rest = "\(problem.level) | \(problem.alert.map { "`\($0)`" } ?? "") | \(cells[1])"
-            if let row = rows.firstIndex(where: { $0.rest == rest }) {
-                rows[row].sentences += "<br><br>" + cells[0]
-            } else {
-                rows.append((cells[0], rest))
-            }
-        }
-        let page = try #require(text(of: Repository.path("docs/problems.md")))
-        let symptoms = try #require(page.split(separator: "<!-- Generated").first)
-        let head = """
-            \(symptoms)<!-- Generated from the module ProblemCatalogue: HEARSAY_REWRITE=1 scripts/test --filter ProblemCatalogueTests -->
-
-            The most harmful problems come first. Words in capitals stand for names and numbers. NAME is the node, broker, topic or view that the problem is about.
-
-            - The [level](monitoring.md#levels) is the one that `status` shows. One exception: if the list of nodes that you give to a command differs from the lists of all nodes, that is only a notice.
-            - The [alert](alerts.md) fires in Prometheus if the problem lasts. Several problems can share an alert, which then has the lowest of their levels.
-              So a critical problem may raise only a warning.
-
-            | problem | level | alert | what to do |
-            | --- | --- | --- | --- |
-            """
-        try expect([head] + rows.map { "| \($0.sentences) | \($0.rest) |" }, in: "docs/problems.md")
     }
 }

@@ -181,7 +181,7 @@ struct SurveyAdvice {
                 kind: .fastFailover,
                 title:
                     "Turn on fast failover: probes.drainAfter: \(drain.text) at Hearsay's nodes, and a route poll of "
-                    + "\(poll.text) at the clients (docs/fast-failover.md).",
+                    + "\(poll.text) at the clients (docs/gossip-modes.md).",
                 effect: (steps.isEmpty ? "When " : "After the above, when ") + trial.text,
                 price: "Keys change their queue whenever a master stalls for a few seconds."
                     + (factor > 1 ? " Clients make \(meanText(factor)) times as many lookups." : "")))

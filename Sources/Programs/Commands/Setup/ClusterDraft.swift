@@ -188,7 +188,7 @@ struct ClusterDraft {
     private mutating func suggestFastFailover(inSection: Bool) {
         text += """
             # Fast failover: producers leave a silent master sooner, but a short stall moves keys to other queues.
-            # Read docs/fast-failover.md first.
+            # Read "Fast failover" in docs/gossip-modes.md first.
             \(inSection ? "  # drainAfter: 5s" : "# probes: {drainAfter: 5s}")
 
             """
