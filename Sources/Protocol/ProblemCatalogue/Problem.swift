@@ -1,6 +1,6 @@
 /// Everything that can be wrong with a cluster, in the order of its harm to clients.
 ///
-/// `status`, `diff`, the history, the metrics, the console and docs/problems.md read this list. Nodes send and store the
+/// `status`, `diff`, the history, the metrics and the console read this list. Nodes send and store the
 /// raw values, so they must not change. `Template` describes the placeholders.
 package enum Problem: String, CaseIterable, Sendable, Encodable {
     // Critical: clients fail now.
