@@ -87,13 +87,13 @@ struct ExperimentSurveyCommand: LongRunningCommand {
         do {
             let subject = try subject()
             let folder = "\(output)/\(subject.scenario.name)-survey"
-            let routes = RouteFindings(subject, options: running.words + option("--cluster", cluster), folder: folder)
+            let routes = RouteFindings(subject, options: subject.record?.options ?? [], folder: folder)
             try publish(
                 [
                     (RouteFindings.listName, routes.topicsToSpread.map { $0 + "\n" }.joined()),
                     (ResultFiles.scenarioName, subject.scenario.yaml ?? ""),
-                ], in: folder,
-                superseding: ["survey.html", "survey.csv"]
+                ] + (subject.record.map { [(ClusterRecord.fileName, $0.text)] } ?? []), in: folder,
+                superseding: ["survey.html", "survey.csv", ClusterRecord.fileName]
                     + OutputFiles.names(in: "faults", of: folder, ending: ".yaml"),
                 isQuiet: quiet)
             Interruption.catchSignals()
@@ -123,7 +123,8 @@ struct ExperimentSurveyCommand: LongRunningCommand {
         let read = try RunningCluster(
             running.layout(resolving: sites.isEmpty ? nil : sites.flatMap(\.hostNames)), cluster: cluster, sites: sites,
             elections: elections)
-        return try SurveyedCluster(read, changes: changes.settings)
+        return try SurveyedCluster(
+            read, options: running.words + option("--cluster", cluster), changes: changes.settings)
     }
 
     private func simulate(_ study: inout SurveyStudy, _ parts: ExperimentParts) throws -> Interruption? {

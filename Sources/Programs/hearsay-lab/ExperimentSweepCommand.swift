@@ -13,10 +13,12 @@ struct ExperimentSweepCommand: LongRunningCommand {
         abstract: "Run a scenario for every combination of the given values, and draw curves and heat maps.",
         discussion: """
             An axis is a path in the scenario file and a list of values. Paths use dots, and list entries count from 1. \
+            A value can have a name, as in {name: short, value: 20s}. \
             Without --vary, the file's section vary is used. Writes sweep.html, sweep.csv and charts/*.svg to DIR/NAME-sweep. Finished runs \
             are saved there, so the same command resumes an interrupted sweep. Checks are not evaluated. Exits with 0, or \
             with 2 if a run failed.
 
+              hearsay experiment sweep node-placement
               hearsay experiment sweep partition-heals --vary nodes=3,9,25
               hearsay experiment sweep one-way-cut --vary timings.expiry=60s,120s,240s --vary faults.1.for=20s,1m,3m
             """)
@@ -66,8 +68,10 @@ struct ExperimentSweepCommand: LongRunningCommand {
         _ sweep: Sweep, of written: Scenario, _ grid: [(point: [Scenario.Setting], scenario: Scenario)],
         _ parts: ExperimentParts
     ) throws {
-        let axes = vary.flatMap { ["--vary", "\($0.place)=\($0.values.joined(separator: ","))"] }
-        let (remarks, environments) = (SweepRemarks(grid), grid.map { parts.environment($0.scenario) })
+        let axes = vary.flatMap { ["--vary", $0.text] }
+        let (remarks, environments) = (
+            SweepRemarks(grid, name: sweep.name(of:)), grid.map { parts.environment($0.scenario) }
+        )
         // The first point may be a baseline, at which nothing is distorted.
         let distortion = { (figure: Figure) in
             zip(grid, environments).compactMap { $0.scenario.distortion(of: figure, driver: driver, environment: $1) }
@@ -83,7 +87,11 @@ struct ExperimentSweepCommand: LongRunningCommand {
         signal(SIGPIPE, SIG_IGN)
         let main = sweep.mainFigures(of: written)
         let others = sweep.measuredFigures.filter { !main.contains($0) }
+        let answer = SweepAnswer(sweep, of: written)
+        let findings = answer.figures.flatMap(answer.paragraphs) + answer.doubts
+        for line in findings.flatMap({ wrapped($0, to: 120, indent: 2) }) + [""] { printLine(line) }
         for line in table(sweep, main + (allFigures ? others : []), arms: written.arms, distortion) { printLine(line) }
+        for line in levels(sweep, answer.figures, arms: written.arms) + sweep.axes.flatMap(\.key) { printLine(line) }
         if !allFigures { printLine("\(others.count) other figures are in sweep.csv; --all-figures prints them.") }
         for sentence in remarks.partitions { printLine(sentence) }
         printLine(written.realism(of: written.arms, driver: driver))
@@ -97,6 +105,24 @@ struct ExperimentSweepCommand: LongRunningCommand {
             superseding: OutputFiles.names(in: SweepCharts.directory, of: parts.folder, ending: ".svg"),
             isQuiet: quiet)
         printLine("report: \(parts.folder)/sweep.html")
+    }
+
+    /// A table for each axis: the differences of its other levels from the first.
+    private func levels(_ sweep: Sweep, _ figures: [Figure], arms: [Arm]) -> [String] {
+        let all = figures.map(sweep.levelTables)
+        let columns = (sweep.axes.map(\.place) + arms.map(\.rawValue)).map { TextTable.Column.right($0) }
+        return (all.first ?? []).enumerated().flatMap { axis, first -> [String] in
+            var table = TextTable([.left("DIFFERENCES")] + columns)
+            for (figure, tables) in zip(figures, all) {
+                for (number, row) in tables[axis].rows.enumerated() {
+                    table.add([number == 0 ? figure.heading : ""] + row)
+                }
+            }
+            return [
+                "",
+                "Mean differences from \(first.baseline), with their 95 % interval from \(Difference.minimumRuns) runs on:",
+            ] + table.lines + [""]
+        }
     }
 
     /// The medians, and below them what the marks mean and which figures are distorted.

@@ -63,6 +63,16 @@ import Testing
         }
     }
 
+    @Test func theOtherArmBreaksATie() throws {
+        let text = try Self.screen(of: cluster(["arms=[protect, stock]"])) { name in
+            ["master-kill-5m": [5, 0], "master-node-5m": [500, 0]][name] ?? [0, 0]
+        }.joined(separator: " ").split(separator: " ").joined(separator: " ")
+        #expect(text.contains(/Apache 500 .*gossip 0 better.*Apache 5\b/), "\(text)")
+        #expect(
+            text.contains("late under gossip (protect), then under Apache's rule") && !text.contains("Turn on gossip"),
+            "\(text)")
+    }
+
     /// Gossip cures the cut, and changes nothing about the kill.
     @Test(arguments: [(100.0, false), (900, true)])
     func theScreenSaysIfNoStepHelpedWithTheWorstFault(kill: Double, isSaid: Bool) throws {

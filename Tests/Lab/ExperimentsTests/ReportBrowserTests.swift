@@ -86,7 +86,7 @@ struct ReportBrowserTests {
         #expect(browser.complaints == [])
     }
 
-    @Test(arguments: [1000, 1600])
+    @Test(arguments: [360, 800, 1000, 1600])
     func itFitsTheWindow(width: Int) throws {
         let runs = (1...2).map { ExperimentRun($0, of: ReportSample.standard.scenario) }
         var other = ReportSample.standard
@@ -262,7 +262,7 @@ struct ReportBrowserTests {
         }
         #expect(
             try tip(.off, "ns-2 lists broker-a:0", at: 241)
-                == ["absent 182.5 to 364.75 s (182.25 s)", "fault 1: cut broker-a:0 → ns-2"])
+                == ["absent 182.5 to 364.75 s (182.3 s)", "fault 1: cut broker-a:0 → ns-2"])
         #expect(
             try tip(.replicate, "ns-1 lists broker-b:0", at: 500) == [
                 "registered 0 to 546 s (546 s)", "broker down since 430 s", "fault 3: power loss of broker-b:0",
@@ -271,7 +271,7 @@ struct ReportBrowserTests {
             try tip(.observe, "divergences reported", at: 300)
                 == ["6 (2 ns-1, 2 ns-2, 2 ns-3) since 183 s", "fault 1: cut broker-a:0 → ns-2"])
         #expect(
-            try tip(.off, "ns-3", at: 410) == ["down 400.25 to 420.5 s (20.25 s)", "fault 2: kill ns-3"])
+            try tip(.off, "ns-3", at: 410) == ["down 400.25 to 420.5 s (20.3 s)", "fault 2: kill ns-3"])
         #expect(
             try tip(.off, "notes and warnings", at: 465.5).first
                 == "465 s: broker-a:0 creates the topic Late with 4 queues")
@@ -294,7 +294,7 @@ struct ReportBrowserTests {
         #expect(try value(page, .off, "ns-1 lists broker-a:0") == "registered")
         try press("Home", shows: "▪ 0 s")
         try press("Escape", shows: "")
-        #expect(try value(page, .off, "ns-2 lists broker-a:0") == "absent 182.25 s")
+        #expect(try value(page, .off, "ns-2 lists broker-a:0") == "absent 182.3 s")
         #expect(try page.evaluate("cursor.hidden") == .boolean(true))
         #expect(browser.complaints == [])
     }

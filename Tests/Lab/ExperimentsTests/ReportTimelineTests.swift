@@ -84,8 +84,8 @@ import Testing
                 StateSpan(from: 364.75, to: 600, state: .registered),
             ])
         #expect(shadow.isEmpty)
-        #expect(try lane(.off, "ns-2 lists broker-a:0").summary == "absent 182.25 s")
-        #expect(try lane(.protect, "ns-2 lists broker-a:0").summary == "kept 182.25 s")
+        #expect(try lane(.off, "ns-2 lists broker-a:0").summary == "absent 182.3 s")
+        #expect(try lane(.protect, "ns-2 lists broker-a:0").summary == "kept 182.3 s")
         #expect(try lane(.protect, "ns-1 lists broker-a:0").summary == "registered throughout")
     }
 
@@ -164,14 +164,15 @@ import Testing
         result.arms[1].history = [(0, 100), (100, 1100), (200, 40), (300, 80)].map {
             HistoryEvent(time: $0.0, .gossipBytes(node: 0, total: $0.1))
         }
-        let lanes = ArmLanes.lanes(of: result.arms[1], scenario: result.scenario, span: span)
+        let arm = ArmFigures.result(result.arms[1].history, of: result.scenario, arm: .observe)
+        let lanes = ArmLanes.lanes(of: arm, scenario: result.scenario, span: span)
         guard let lane = lanes.first(where: { $0.subject.title == "bytes sent" }),
             case .rates(let rates, _) = lane.content
         else {
             Issue.record("no rates")
             return
         }
-        #expect(lane.summary == "1.08 kB")
+        #expect(lane.summary == "1.2 kB" && lane.summary == Figure.gossipBytes.text(arm.figures[.gossipBytes]))
         #expect(abs(rates[10] - 10) < 1e-9 && abs(rates[60] - 0.4) < 1e-9 && rates[200] == 0)
     }
 

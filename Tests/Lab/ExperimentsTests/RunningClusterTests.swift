@@ -56,6 +56,47 @@ import Testing
         #expect(points.map { "\($0.kind) \($0.name): \($0.topics.joined())" } == expected)
     }
 
+    /// How many topics each master has alone, the number of sites, and the master that must die.
+    @Test(
+        arguments: [
+            ([1, 0, 0, 21], 1, "g3"), ([1, 0, 0, 21], 2, "g3"), ([5, 0, 5, 8], 2, "g3"), ([0, 2, 3, 2], 2, "g2"),
+            (Array(repeating: 1, count: 29) + [2], 1, "g29"),
+        ] as [([Int], Int, String)])
+    func theMasterThatMostTopicsDependOnIsKilled(own: [Int], sites: Int, master: String) throws {
+        var topics = Dictionary(uniqueKeysWithValues: (0..<50).map { ("Shared\($0)", Array(own.indices)) })
+        for (group, count) in own.enumerated() { for number in 0..<count { topics["Own\(group)-\(number)"] = [group] } }
+        let cluster = try read(layout(groups: own.count, replicas: 1, topics), sites: sites == 1 ? [] : Self.sites)
+            .cluster
+        let titles = try Survey(cluster, lengths: [.seconds(300)], scope: .brief).cases.map(\.fault.title)
+        #expect(titles.prefix(2) == ["master \(master) is killed", "master \(master) loses power"])
+        #expect(cluster.scenario.topics.contains { $0.groups == [master] }, "its death must stop a simulated topic")
+    }
+
+    @Test(
+        arguments: [("off", []), ("protect", []), ("replicate", ["arms=[stock, replicate]"])] as [(String, [String])])
+    func theSavedModelGivesTheSameReport(mode: String, words: [String]) throws {
+        var layout = layout(replicas: 1, ["All": [0, 1, 2, 3], "A": [0], "B": [2], "C": [2], "Fixed": [1]])
+        (layout.gossipModes, layout.topics["Fixed"]!.isFixed) = ([mode], true)
+        let (directory, changes) = (TemporaryDirectory(), words.compactMap { Scenario.Setting($0) })
+        let running = try RunningCluster(layout, cluster: nil, sites: [], elections: nil)
+        let first = try SurveyedCluster(running, options: ["-n", "a;b"], changes: changes)
+        let yaml = try #require(first.scenario.yaml)
+        let path = try directory.write(yaml, to: ResultFiles.scenarioName)
+        try directory.write(#require(first.record).text, to: ClusterRecord.fileName)
+        let screens = try [first, SurveyedCluster(path: path, changes: changes)].map { cluster in
+            try BriefSurveyTests.screen(of: cluster, options: cluster.record?.options ?? []) {
+                $0.contains("kill") ? [9, 8] : [90, 0]
+            }
+        }
+        #expect(screens[0] == screens[1] && screens[1].joined().contains("Turn on gossip") == (mode == "off"))
+
+        try directory.write(yaml + "seed: 2\n", to: ResultFiles.scenarioName)
+        let edited = try SurveyedCluster(path: path, changes: [])
+        #expect(edited.record == nil && edited.present == first.present)
+        try directory.write("{}", to: ClusterRecord.fileName)
+        #expect(throws: ExperimentError.self) { try SurveyedCluster(path: path, changes: []) }
+    }
+
     @Test func aRepresentativeHasTheCommonestQueueCount() throws {
         var layout = layout(["A": [0, 1], "B": [0, 1], "C": [0, 1], "D": [0, 1]])
         for (name, queues) in ["A": 1, "B": 3, "C": 3] { layout.topics[name]?.queues = queues }

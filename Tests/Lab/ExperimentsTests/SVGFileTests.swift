@@ -70,7 +70,7 @@ import Testing
         try ResultFiles.write(ReportSample.standard, into: directory.path)
         for (name, text) in try sweep("nodes=3,5", "seed=1,2").files { try directory.write(text, to: name) }
         let paths = WorkDirectory.names(in: directory.path).filter { $0.hasSuffix(".svg") }.map(directory.file)
-        #expect(paths.count == 8 + ReportSample.standard.arms.count)
+        #expect(paths.count == 8 + 1 + ReportSample.standard.arms.count)
         for path in paths {
             let svg = try #require(text(of: path))
             #expect(

@@ -51,7 +51,76 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
         #expect(error.map { "\($0)" }?.contains(words) == true)
     }
 
-    @Test(arguments: ["", "a", "a=", "=1", "a=,"]) func noAxis(text: String) { #expect(Variation(text) == nil) }
+    @Test(arguments: [
+        "", "a", "a=", "=1", "a=,", "a={name: x, value: 1},{name: x, value: 2}",
+        "a={name: x, value: 1},{name: y, value: 1}",
+        "a={name: '', value: 1}", "a=1,{name: 1, value: 2}",
+    ])
+    func noAxis(text: String) { #expect(Variation(text) == nil) }
+
+    @Test func levelsHaveNamesThatSurviveTheCommandLine() throws {
+        let long = "[[ns-1, broker-a], [ns-2, broker-b]]"
+        let levels = "[{name: '北京, {b', value: {isolate: ns-1}}, {value: halves, name: even}, \(long), ring]"
+        let axis = try ScenarioText.read(yaml + "vary: {faults.1.partition: \(levels)}").variations[0]
+        #expect(axis.values == ["{isolate: ns-1}", "halves", long, "ring"])
+        #expect(axis.labels == ["北京, {b", "even", "#3", "ring"] && Variation(axis.text) == axis)
+        #expect(Variation("topics.1={name: A, queues: 1}")?.values == ["{name: A, queues: 1}"])
+    }
+
+    /// A sweep of six runs whose failed sends are the run's number times ten, plus what `more` gives for the point and the run.
+    static func madeUp(_ axes: [String], arms: [Arm] = [.stock, .protect], more: (Int, Int) -> Double) throws -> Sweep {
+        var sweep = try Sweep(axes.map { try #require(Variation($0)) }, arms: arms, runs: 6)
+        for (index, point) in sweep.points.enumerated() {
+            for run in 1...6 {
+                let results = arms.map {
+                    ArmResult(arm: $0, history: [], figures: [.sendsFailed: Double(10 * run) + more(index, run)])
+                }
+                sweep.add(Sweep.Record(study: "", point: point, run: run, arms: results))
+            }
+        }
+        return sweep
+    }
+
+    @Test func levelsAreComparedRunByRun() throws {
+        let sweep = try Self.madeUp(["sites={name: east, value: a},{name: split, value: b},c"]) { point, run in
+            [100, 0, run % 2 == 0 ? 3 : -1][point]
+        }
+        let table = sweep.levelTables(of: .sendsFailed)[0]
+        #expect(table.baseline == "sites=east")
+        #expect(
+            table.rows.map { $0.prefix(2).joined(separator: " ") } == [
+                "split -100 (-100 to -100)", "c -99 (-101.3 to -96.7)",
+            ])
+        #expect(
+            SweepAnswer(sweep, of: .sample).paragraphs(of: .sendsFailed) == [
+                "The number of failed sends in stock and protect was lowest with sites=split (median 35), and highest with sites=east (135). "
+                    + "The mean difference, +100 (+100 to +100), is more than chance. It may be just as low with sites=c (36)."
+            ])
+        #expect(sweep.csv.contains("\n\"split\",1,stock,"))
+    }
+
+    @Test func noLevelIsCalledLowestByChance() throws {
+        let sweep = try Self.madeUp(["a=x,y"], arms: [.off]) { point, run in point == 1 && run == 3 ? 4 : 0 }
+        let text = SweepAnswer(sweep, of: .sample).paragraphs(of: .sendsFailed).joined()
+        #expect(text.hasSuffix("had medians from 35 to 37, and no level differs from the lowest by more than chance."))
+    }
+
+    @Test func eachAxisIsComparedAtEqualLevelsOfTheOthers() throws {
+        let sweep = try Self.madeUp(["a=1,2", "b=x,y"], arms: [.off]) { point, _ in [0, 1, 20, 25][point] }
+        let cells = sweep.levelTables(of: .sendsFailed).map {
+            $0.rows.map { "\($0[0])\($0[1]) \($0[2].prefix { $0 != " " })" }
+        }
+        #expect(cells == [["2x +20", "2y +24"], ["1y +1", "2y +5"]])
+    }
+
+    @Test func everyShippedSweepHasValidPoints() throws {
+        for name in WorkDirectory.names(in: CommandTests.shipped) where name.hasSuffix(".yaml") {
+            let path = "\(CommandTests.shipped)/\(name)"
+            for point in try Sweep.points(of: Scenario.load(path: path).variations[...]) {
+                _ = try Scenario.load(path: path, with: point)
+            }
+        }
+    }
 
     @Test func everyFormOfPartitionCanBeVaried() throws {
         let shapes = ["halves", "{isolate: 'ns-1, broker-a'}", "[[ns-1, 'broker-a:0'], [ns-2]]"]
@@ -72,7 +141,7 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
         let file = try directory.write(yaml + "answer: [zombies]\nclients: {producers: {asks: ns-1}}", to: "s.yaml")
         for more in [[], ["--all-figures"]] {
             let words = ["sweep", file, "--vary", "nodes=2", "--runs", "1", "--output", directory.path] + more
-            let lines = try experiment(words).process.outputLines
+            let lines = Array(try experiment(words).process.outputLines.drop { !$0.hasPrefix("MEDIANS") })
             try #require(lines.count > 4)
             #expect(
                 lines[1].hasPrefix("Zombies") && lines[2].hasPrefix("Sends failed") && lines[3].isEmpty == more.isEmpty)
@@ -138,7 +207,7 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
         let grid = try Sweep([#require(Variation("nodes=3,5"))], arms: [.off], runs: 1).points.map {
             (point: $0, scenario: try Scenario.parse(bytes: file, fileName: "f", with: $0))
         }
-        let remarks = SweepRemarks(grid)
+        let remarks = SweepRemarks(grid) { $0[0].text }
         #expect(remarks.warnings.map { String($0.prefix(warning?.count ?? 0)) } == (warning.map { [$0] } ?? []))
         #expect(!remarks.partitions.isEmpty)
     }
@@ -149,7 +218,7 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
         let run = try experiment([
             "sweep", file, "--vary", "faults.1.percent=0,30", "--runs", "1", "--output", directory.path,
         ])
-        let lines = run.process.outputLines
+        let lines = Array(run.process.outputLines.drop { !$0.hasPrefix("MEDIANS") })
         try #require(run.ending == .exit(0))
         #expect(lines[1].split(separator: " ") == ["Reachable", "broker", "missing,", "broker·s", "0", "0"])
         #expect(lines.count { $0.contains("may be too low") } == 1)

@@ -42,10 +42,10 @@ struct DetectionDrawing {
             }
             return (curve.mode, points)
         }
-        return Chart(
+        let chart = Chart(
             title: "false removals in %: \(title)", across: "seconds to detect a power loss",
-            marks: Chart.scale(to: longest).map { ($0, ReportText.number($0)) }, top: 100, lines: lines
-        ).html
+            marks: Chart.scale(to: longest).map { ($0, ReportText.number($0)) }, top: 100, lines: lines)
+        return figure(chart, named: "trade-off-\(faults.count == 1 ? title : "all")")
     }
 
     private func byLength(_ fault: DetectionFault) -> HTML {
@@ -62,10 +62,16 @@ struct DetectionDrawing {
             }
             return (point.mode, points)
         }
-        return Chart(
+        let chart = Chart(
             title: "false removals in %: \(fault.rawValue)", across: "length of the outage in seconds",
-            marks: (starts + [150]).map { (Double($0), "\($0)") }, top: 100, lines: lines
-        ).html
+            marks: (starts + [150]).map { (Double($0), "\($0)") }, top: 100, lines: lines)
+        return figure(chart, named: "by-length-\(fault.rawValue)")
+    }
+
+    private func figure(_ chart: Chart, named name: String) -> HTML {
+        .figure(
+            chart.html, file: name + ".svg",
+            content: chart.file(title: "Failure detection", subtitle: "simulated · bands are 95 % intervals"))
     }
 
     private func table(_ id: String, _ rows: [[String]]) -> HTML {

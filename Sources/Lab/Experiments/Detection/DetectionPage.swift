@@ -21,6 +21,7 @@ package enum DetectionPage {
             <h1>Failure detection</h1>
             <p class="question">How long does a dead broker stay in the routes, and how often is a live broker \
             removed from them?</p>
+            <p id="findings">\(findings(summaries))</p>
             <p class="facts">\(facts.joined(separator: " · "))</p>
             </header>
             <main>
@@ -28,6 +29,24 @@ package enum DetectionPage {
             \(DetectionRows(summaries: summaries).html)\(evidence.html)</main>
             """
         ).text
+    }
+
+    /// The first death of the table, and the runs of all faults in which a live broker was missing.
+    private static func findings(_ summaries: [DetectionSummary]) -> String {
+        let death = summaries.first { $0.servedMedian != nil }?.fault
+        let times = summaries.filter { $0.fault == death }.compactMap { summary in
+            summary.servedMedian.map { "\(ReportText.seconds($0)) in \(summary.mode.rawValue)" }
+        }
+        let removals = Arm.allCases.compactMap { mode -> String? in
+            let own = summaries.filter { $0.mode == mode }
+            let (missing, runs) = (own.map(\.runsWithMissing).reduce(0, +), own.map(\.runs).reduce(0, +))
+            return own.isEmpty ? nil : "\(missing) of \(runs) runs in \(mode.rawValue)"
+        }
+        let start = death.map {
+            "When \($0.title), the dead broker stayed in the routes for a median of \(times.joined(separator: "; ")). "
+        }
+        return (start ?? "")
+            + (removals.isEmpty ? "" : "A live broker was missing in \(removals.joined(separator: "; ")).")
     }
 }
 

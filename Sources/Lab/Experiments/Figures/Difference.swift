@@ -40,6 +40,11 @@ package struct Difference: Hashable, Sendable {
         signed(size) + (interval.map { " (\(signed($0.lowerBound)) to \(signed($0.upperBound)))" } ?? "")
     }
 
+    /// `The mean difference, -78 s (-85 s to -70 s), is more than chance.`
+    var sentence: String {
+        "The mean difference, \(text), \(isMoreThanChance == true ? "is more than" : "may be") chance."
+    }
+
     private func signed(_ value: Double) -> String {
         let text = figure.text(abs(value))
         return text.contains { ("1"..."9").contains($0) } ? (value < 0 ? "-" : "+") + text : figure.text(0)

@@ -77,28 +77,27 @@ package struct ExperimentAnswer {
         return arms.dropLast().map(\.rawValue).joined(separator: ", ") + " and " + arms[arms.count - 1].rawValue
     }
 
+    private var chart: BarChart? {
+        figures.first.map { figure in
+            let bars = result.arms.map { BarChart.Bar(arm: $0.arm, runs: result.distribution(of: figure, in: $0.arm)) }
+            return BarChart(
+                title: figure.title, figure: figure, top: bars.compactMap(\.runs.values.last).max() ?? 0,
+                groups: [("", bars)])
+        }
+    }
+
+    /// The chart as an SVG file; nil if no figure has a value.
+    var chartFile: String? {
+        chart.map { $0.file(title: $0.title, subtitle: "\(result.scenario.name) · \(SettingSection.facts(result))") }
+    }
+
     /// The sentences, and a bar for each arm.
     var html: HTML {
-        guard let figure = figures.first else { return "" }
-        let all = result.arms.map { (arm: $0.arm, runs: result.distribution(of: figure, in: $0.arm)) }
-        let top = max(all.compactMap(\.runs.values.last).max() ?? 0, 1e-9)
-        let rows = all.map { arm, runs -> HTML in
-            let ticks = Set(runs.values.map { ($0 / top * 200).rounded() / 2 }).sorted().map { place -> HTML in
-                "<line x1=\"\(place)%\" x2=\"\(place)%\" y1=\"0\" y2=\"20\"/>"
-            }
-            return """
-                <span>\(arm.rawValue)</span><svg height="20" aria-hidden="true">\
-                <rect width="\((runs.median ?? 0) / top * 100)%" y="3" height="14"/>\(ticks)</svg>\
-                <b>\(figure.words(runs.value(at: 0.5)))</b>
-
-                """
-        }
-        let key = result.runs.count > 1 ? " Bars are medians, and each tick is a run." : ""
+        guard let chart else { return "" }
         return """
             <p id="findings">\(sentences.joined(separator: " "))</p>
             <p id="chance">\(evidence.joined(separator: " "))</p>
-            <figure id="answer-chart"><div>\(rows)</div>
-            <figcaption class="note">\(figure.title); less is better.\(key)</figcaption></figure>
+            <div id="answer-chart" class="panels">\(HTML.figure(chart.html, file: ResultFiles.chartName))</div>
             """
     }
 }

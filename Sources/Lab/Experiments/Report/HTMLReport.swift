@@ -16,7 +16,7 @@ package enum HTMLReport {
             <header>
             <p class="eyebrow">Hearsay experiment · <code>\(result.scenario.name)</code></p>
             <h1>\(result.scenario.title)</h1>
-            <p class="question">\(result.scenario.question)</p>
+            <p class="question">\(result.scenario.question)</p>\(changes(result))
             \(ExperimentAnswer(result).html)\(partitions)
             \(table.clients)
             <p id="realism">\(result.realism)</p>
@@ -41,6 +41,15 @@ package enum HTMLReport {
 
     /// The same of two.
     package static func comparison(_ a: ExperimentResult, _ b: ExperimentResult) -> String { comparison([a, b]) }
+
+    /// `--set` can make the scenario's own words untrue.
+    private static func changes(_ result: ExperimentResult) -> HTML {
+        guard let command = result.command, let options = command.firstRange(of: " --set ") else { return "" }
+        return """
+            <p id="varied">The title and the question describe the file as it was written. This run changed it with \
+            <code>\(String(command[options.lowerBound...].dropFirst()))</code>.</p>
+            """
+    }
 
     private static func answer(_ result: ExperimentResult) -> HTML {
         if result.scenario.checks.isEmpty { return "<p id=\"answer\" class=\"answer\">The scenario has no checks.</p>" }

@@ -157,6 +157,7 @@ package enum ScenarioTemplate {
             # vary:                                  # paths in this file; list entries count from 1
             #   timings.expiry: [60s, 120s, 240s]
             #   faults.1.for: [20s, 1m, 3m]
+            #   nodes: [{name: few, value: 3}, {name: many, value: 5}]    # reports use these names
 
             """
     }

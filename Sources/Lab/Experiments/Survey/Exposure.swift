@@ -9,7 +9,10 @@ struct Exposure {
     private var weights: [Party: Double] = [:]
 
     /// Each measured client is divided among its nodes, and among the masters of its topic.
-    init(_ scenario: Scenario) {
+    ///
+    /// The clients of a running cluster's model are made up, and one topic stands for many. So there the real topics weigh the masters.
+    init(_ cluster: SurveyedCluster) {
+        let scenario = cluster.scenario
         for (number, client) in scenario.clients.enumerated() where scenario.measures(.client(number)) {
             let nodes = client.nodes ?? Array(scenario.nodes.indices)
             for node in nodes { weights[.node(node), default: 0] += 1 / Double(nodes.count) }
@@ -19,6 +22,11 @@ struct Exposure {
                 let stopsTopic = groups.count == 1 && replica.elections == nil
                 weights[.broker(index), default: 0] += stopsTopic ? Self.weightOfOnlyMaster : 1 / Double(groups.count)
             }
+        }
+        guard cluster.record != nil else { return }
+        for (index, replica) in scenario.replicas.enumerated() where replica.id == 0 {
+            weights[.broker(index)] =
+                (cluster.dependence[replica.group] ?? 0) * Self.weightOfOnlyMaster * Double(scenario.clients.count)
         }
     }
 

@@ -33,8 +33,8 @@ package struct Survey {
 
     package init(_ cluster: SurveyedCluster, lengths: [Duration], scope: Scope = .all) throws {
         (self.cluster, self.lengths, self.scope) = (cluster, lengths, scope)
-        let all = SurveyFaults(cluster.scenario, cluster.words).all
-        let faults = scope == .all ? all : Exposure(cluster.scenario).mainFaults(of: all)
+        let all = SurveyFaults(cluster).all
+        let faults = scope == .all ? all : Exposure(cluster).mainFaults(of: all)
         leftOut = all.count - faults.count
         guard faults.count * lengths.count < Sweep.pointLimit else {
             throw ExperimentError(

@@ -1,6 +1,7 @@
 import ClusterConfiguration
 
-/// The crashes, pauses and cut links that a cluster can have. Of interchangeable faults it keeps the first.
+/// The crashes, pauses and cut links that a cluster can have. Of interchangeable faults it keeps the one whose masters
+/// most topics depend on, or else the first.
 struct SurveyFaults {
     private typealias Kind = SurveyFault.Kind
     private typealias ProcessKinds = (kill: Kind, powerLoss: Kind, pause: Kind, isolated: Kind, clients: Kind)
@@ -14,10 +15,13 @@ struct SurveyFaults {
     /// By signature, the index in `all` while faults are added.
     private var known: [Int: Int] = [:]
 
-    init(_ scenario: Scenario, _ words: PartyWords) {
+    init(_ cluster: SurveyedCluster) {
+        let (scenario, words) = (cluster.scenario, cluster.words)
+        func dependence(_ replica: Scenario.Replica) -> Double { cluster.dependence[replica.group] ?? 0 }
         (self.words, symmetry, nodes) = (words, ClusterSymmetry(scenario), scenario.nodes.map(\.name))
         let untried = scenario.passiveSlaves.dropFirst()
-        for replica in scenario.replicas where !untried.contains(replica) { addFaults(of: replica) }
+        let replicas = scenario.replicas.sorted { dependence($0) > dependence($1) }
+        for replica in replicas where !untried.contains(replica) { addFaults(of: replica) }
         for node in nodes { addFaults(ofNode: node) }
         addFaultsOfAllNodes()
         for (machine, _) in words.machines {
@@ -25,13 +29,17 @@ struct SurveyFaults {
             cut(.machineIsolated, machine, "others", "machine \(machine) is cut from everything")
         }
         // Without machines in the file, any node and master of one site may share one.
-        for master in scenario.replicas where master.id == 0 && words.machines.isEmpty {
+        for master in replicas where master.id == 0 && words.machines.isEmpty {
             for node in nodes where sites(without: node) == sites(without: master.name) {
                 let title = "\(node) and master \(master.group) lose power"
                 hit(.jointPowerLoss, "powerLoss", "\(node), \(master.name)", title)
             }
         }
-        addFaultsOfSites()
+        let weights = words.sites.map { site in
+            scenario.replicas.indices.filter { scenario.replicas[$0].id == 0 && site.parties.contains(.broker($0)) }
+                .reduce(0.0) { $0 + dependence(scenario.replicas[$1]) }
+        }
+        addFaults(ofSites: weights.indices.sorted { weights[$0] > weights[$1] }.map { words.sites[$0].name })
         all = Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
     }
 
@@ -80,11 +88,12 @@ struct SurveyFaults {
         cut(kinds.clients, name, "clients", "\(subject) is cut from all clients")
     }
 
-    private mutating func addFaultsOfSites() {
+    private mutating func addFaults(ofSites sites: [String]) {
         var between: [Link] = []
-        for (index, (site, _)) in words.sites.enumerated() {
-            for (other, _) in words.sites[(index + 1)...] {
-                cut(.siteSite, site, other, "site \(site) is cut from site \(other)")
+        for (index, site) in sites.enumerated() {
+            for other in sites[(index + 1)...] {
+                let pair = words.sites.map(\.name).filter([site, other].contains)
+                cut(.siteSite, pair[0], pair[1], "site \(pair[0]) is cut from site \(pair[1])")
                 between += (try? words.links("\(site) <-> \(other)")) ?? []
             }
             hit(.sitePowerLoss, "powerLoss", site, "site \(site) loses power")

@@ -9,8 +9,10 @@ struct HeatMap {
 
     private static let rowHeight = 24.0
 
+    var fileName: String { "\(figure.rawValue)-\(arm.rawValue).svg" }
+
     var html: HTML {
-        let heads = axis.values.map { value -> HTML in "<th scope=\"col\">\(value)</th>" }
+        let heads = axis.labels.map { value -> HTML in "<th scope=\"col\">\(value)</th>" }
         let lines = rows.map { name, values -> HTML in
             let cells = values.map { value -> HTML in
                 "<td \(HTML.heat(value?.number ?? 0, of: top))>\(FigureTable.cell(figure, value))</td>"
@@ -25,7 +27,7 @@ struct HeatMap {
 
     /// The same as an SVG file.
     func file(subtitle: String) -> String {
-        let texts = [axis.values] + rows.map { $0.values.map { FigureTable.cell(figure, $0) } }
+        let texts = [axis.labels] + rows.map { $0.values.map { FigureTable.cell(figure, $0) } }
         let names = [axis.place] + rows.map(\.name)
         let left = 30 + (names.map(SVGFile.width).max() ?? 0)
         let width = 24 + (texts.joined().map(SVGFile.width).max() ?? 0)

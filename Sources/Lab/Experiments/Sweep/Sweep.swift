@@ -86,14 +86,46 @@ package struct Sweep: Sendable {
         Distribution(of: sample(of: figure, in: arm, at: point).map(\.value))
     }
 
-    /// At one point, all arms of a run have the same seed, so the run's number stands for it.
+    /// Runs with the same number have the same seed, unless the seed is an axis.
     private func sample(of figure: Figure, in arm: Arm, at point: [Scenario.Setting]) -> Difference.Sample {
-        records(at: point).map { (UInt64($0.run), $0.value(of: figure, in: arm)) }
+        records(at: point).map { ($0.seed ?? UInt64($0.run), $0.value(of: figure, in: arm)) }
     }
 
     /// By how much an arm exceeds the first one at a point.
     func difference(of figure: Figure, in arm: Arm, at point: [Scenario.Setting]) -> Difference? {
         Difference(figure, sample(of: figure, in: arm, at: point), from: sample(of: figure, in: arms[0], at: point))
+    }
+
+    /// By how much an arm at one point exceeds itself at another.
+    func difference(of figure: Figure, in arm: Arm, at point: [Scenario.Setting], from baseline: [Scenario.Setting])
+        -> Difference?
+    {
+        Difference(figure, sample(of: figure, in: arm, at: point), from: sample(of: figure, in: arm, at: baseline))
+    }
+
+    /// What reports call the levels of a point.
+    func labels(of point: [Scenario.Setting]) -> [String] {
+        point.map { setting in axes.first { $0.place == setting.key }?.label(of: setting.value) ?? setting.value }
+    }
+
+    /// `nodes=3, sites=two in the east`.
+    package func name(of point: [Scenario.Setting]) -> String {
+        zip(point, labels(of: point)).map { "\($0.key)=\($1)" }.joined(separator: ", ")
+    }
+
+    /// For each axis with several levels, a table that compares the other levels with the first. A row has the labels of a point,
+    /// and for each arm its difference from the point that has the first level instead, without units.
+    package func levelTables(of figure: Figure) -> [(baseline: String, rows: [[String]])] {
+        axes.enumerated().filter { $1.values.count > 1 }.map { index, axis in
+            let first = Scenario.Setting(key: axis.place, value: axis.values[0])
+            let rows = points.filter { $0[index] != first }.map { point -> [String] in
+                var baseline = point
+                baseline[index] = first
+                let differences = arms.map { difference(of: figure, in: $0, at: point, from: baseline)?.text ?? "–" }
+                return labels(of: point) + differences.map(figure.withoutUnit)
+            }
+            return (name(of: [first]), rows)
+        }
     }
 
     /// The titles of the columns of `rows`.
@@ -106,14 +138,14 @@ package struct Sweep: Sendable {
         points.map { point in
             let medians = arms.map { figure.words(distribution(of: figure, in: $0, at: point).value(at: 0.5)) }
             let differences = arms.dropFirst().map { difference(of: figure, in: $0, at: point)?.text ?? "–" }
-            return point.map(\.value) + (medians + differences).map(figure.withoutUnit)
+            return labels(of: point) + (medians + differences).map(figure.withoutUnit)
         }
     }
 
     /// The medians of `rows` alone. A `*` marks an arm that differs from the first by more than chance.
     package func markedRows(of figure: Figure) -> [[String]] {
         points.map { point in
-            point.map(\.value)
+            labels(of: point)
                 + arms.map { arm in
                     let median = figure.withoutUnit(
                         figure.words(distribution(of: figure, in: arm, at: point).value(at: 0.5)))
@@ -169,7 +201,10 @@ package struct Sweep: Sendable {
             for record in records(at: point) {
                 for arm in arms {
                     let values = figures.map { record.value(of: $0, in: arm)?.number.description ?? "" }
-                    let start = point.map { csvCell($0.value) } + ["\(record.run)", arm.rawValue]
+                    let start =
+                        zip(axes, point).map { csvCell($0.name(of: $1.value) ?? $1.value) } + [
+                            "\(record.run)", arm.rawValue,
+                        ]
                     lines.append(start + values + cells(record, arm))
                 }
             }

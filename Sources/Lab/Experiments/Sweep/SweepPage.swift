@@ -1,4 +1,7 @@
-/// A sweep as one HTML file: for every figure its charts and a table.
+import ClusterConfiguration
+import TerminalText
+
+/// A sweep as one HTML file: the answer and the axes, then for every figure its charts and tables.
 package struct SweepPage {
     private let sweep: Sweep
     private let charts: SweepCharts
@@ -11,7 +14,8 @@ package struct SweepPage {
         -> String
     {
         text(
-            sweep, of: scenario, driver: driver, facts: facts, command: command, remarks: SweepRemarks([([], scenario)])
+            sweep, of: scenario, driver: driver, facts: facts, command: command,
+            remarks: SweepRemarks([([], scenario)], name: sweep.name(of:))
         ) {
             scenario.distortion(of: $0, driver: driver, environment: facts)
         }
@@ -23,11 +27,14 @@ package struct SweepPage {
         remarks: SweepRemarks, distortion: @escaping (Figure) -> String?
     ) -> String {
         let page = SweepPage(sweep: sweep, charts: SweepCharts(sweep, of: scenario), distortion: distortion)
-        let notes =
-            remarks.warnings.map { text -> HTML in "<p class=\"unused\">Warning: \(text).</p>" }
-            + remarks.partitions.map { text -> HTML in "<p class=\"note\">\(text)</p>" }
-        let main = sweep.mainFigures(of: scenario)
-        let changing = page.charts.figures
+        let warnings = remarks.warnings.map { text -> HTML in "<p class=\"unused\">Warning: \(text).</p>" }
+        let partitions = remarks.partitions.map { text -> HTML in "<p class=\"note\">\(text)</p>" }
+        let answer = SweepAnswer(sweep, of: scenario)
+        let findings = (answer.figures.prefix(1).flatMap(answer.paragraphs) + answer.doubts).map { text -> HTML in
+            "<p>\(text)</p>"
+        }
+        let (changing, mainCount) = (page.charts.figures, sweep.mainFigures(of: scenario).count)
+        let sections = changing.map { page.section($0, answer) }
         let others = Figure.allCases.filter { !changing.contains($0) }.map(\.title).joined(separator: "; ")
         let evidence = EvidenceSection(
             command: command, yaml: scenario.yaml,
@@ -44,35 +51,69 @@ package struct SweepPage {
                         + "driver, seed and program), point, run, figures by arm."
                 ),
             ])
+        // The scenario's own title and question can name a value that the sweep has replaced.
+        let title = "\(scenario.name): the effect of \(enumeration(sweep.axes.map(\.place)))"
         return HTMLReport.document(
-            title: scenario.title,
+            title: title,
             """
             <header>
-            <p class="eyebrow">Hearsay sweep · <code>\(scenario.name)</code></p>
-            <h1>\(scenario.title)</h1>
-            <p class="question">\(scenario.question)</p>
-            <p>\(sweep.points.count) points with \(sweep.runs) runs each, each with its own seed and fault \
-            time. Lines and cells are medians; bands reach from \(Distribution.band(runs: sweep.runs).name). Differences between arms are means \
-            of runs with the same seed, with their 95 % interval from \(Difference.minimumRuns) runs on.</p>
-            \(notes)<p id="realism">\(scenario.realism(of: sweep.arms, driver: driver))</p>
-            <p class="facts">\(facts.joined(separator: " · "))</p>
+            <p class="eyebrow">Hearsay sweep</p>
+            <h1>\(title)</h1>
+            <div id="findings">\(findings)</div>
+            \(page.axes)\(warnings)
             </header>
             <main>
-            \(main.map(page.section))\(page.tradeOff)\(changing.dropFirst(main.count).map(page.section))<p class="note">Figures that have the same median at every point, or no value: \(others).</p>
+            \(Array(sections.prefix(mainCount)))\(page.tradeOff)\(Array(sections.dropFirst(mainCount)))<p class="note">Figures that have the same median at every point, or no value: \(others).</p>
+            <h2>Setup</h2>
+            <p>\(counted(sweep.points.count, "point")) with \(counted(sweep.runs, "run")) each, each with its own seed and fault \
+            time. Lines, bars and cells are medians; bands reach from \(Distribution.band(runs: sweep.runs).name). Differences between arms \
+            and between levels are means of runs with the same seed, with their 95 % interval from \(Difference.minimumRuns) runs on.</p>
+            \(partitions)<p id="realism">\(scenario.realism(of: sweep.arms, driver: driver))</p>
+            <p class="facts">\(facts.joined(separator: " · "))</p>
             \(evidence.html)</main>
             """
         ).text
     }
 
+    /// What was varied.
+    private var axes: HTML {
+        let rows = sweep.axes.map { axis -> HTML in
+            let levels = zip(axis.labels, axis.values).map { label, value -> HTML in
+                "<div><b>\(label)</b> \(HTML.when(label != value, "<code>\(value)</code>"))</div>"
+            }
+            let plain: HTML = "\(axis.values.joined(separator: ", "))"
+            return "<dt>\(axis.place)</dt><dd>\(axis.key.isEmpty ? [plain] : levels)</dd>\n"
+        }
+        let arms = sweep.arms.map { arm -> HTML in "<div><b>\(arm.rawValue)</b> \(arm.meaning)</div>" }
+        return "<h3>What was varied</h3><dl class=\"setting\" id=\"varied\">\(rows)<dt>arms</dt><dd>\(arms)</dd></dl>\n"
+    }
+
+    private func linked(_ chart: HTML, to file: String) -> HTML {
+        .figure(chart, file: "\(SweepCharts.directory)/\(file)")
+    }
+
     /// A sentence stands for the charts that would show nothing but zeros.
-    private func panels(_ all: [Chart]) -> HTML {
-        let (drawn, flat) = (all.filter { !$0.isFlat }, all.filter(\.isFlat))
-        let place = drawn.isEmpty ? "" : " with \(flat.map(\.title).joined(separator: "; "))"
-        let note = HTML.when(!flat.isEmpty, "<p class=\"note\">No arm has a value above 0\(place).</p>")
-        guard let first = drawn.first else { return note }
-        let legend = Chart.legend(
-            sweep.arms, isJoined: first.joinsPoints, hasLowerBounds: drawn.contains(where: \.hasLowerBounds))
-        return "\(legend)<div class=\"panels\">\(drawn.map(\.html))</div>\(note)"
+    private func panels(_ all: [(title: String, drawing: HTML?)], stem: String) -> HTML {
+        let drawn = all.indices.compactMap { row in
+            all[row].drawing.map { linked($0, to: charts.fileName(stem, row: row)) }
+        }
+        let flat = all.filter { $0.drawing == nil }.map(\.title)
+        let place = drawn.isEmpty ? "" : " with \(flat.joined(separator: "; "))"
+        let rest: HTML =
+            "<p class=\"note\">These are the first \(all.count) combinations of the other axes; \(charts.omittedRows) more are only in the tables.</p>"
+        return """
+            \(HTML.when(!drawn.isEmpty, "<div class=\"panels\">\(drawn)</div>"))\
+            \(HTML.when(!flat.isEmpty, "<p class=\"note\">No arm has a value above 0\(place).</p>"))\
+            \(HTML.when(!all.isEmpty && charts.omittedRows > 0, rest))
+            """
+    }
+
+    private func curves(_ all: [Chart], stem: String) -> HTML {
+        let drawn = all.filter { !$0.isFlat }
+        let legend = drawn.first.map {
+            Chart.legend(sweep.arms, isJoined: $0.joinsPoints, hasLowerBounds: drawn.contains(where: \.hasLowerBounds))
+        }
+        return "\(legend ?? HTML(""))\(panels(all.map { ($0.title, $0.isFlat ? nil : $0.html) }, stem: stem))"
     }
 
     private var tradeOff: HTML {
@@ -81,26 +122,36 @@ package struct SweepPage {
         return """
             <section id="trade-off"><h2>Detection time against false removals</h2>
             <p class="note">Vertical axis: \(Figure.falseEvictions.heading). Each point is one value of \(sweep.axes[0].place). Lower and further left is better.</p>
-            \(panels(all))</section>
+            \(curves(all, stem: SweepCharts.tradeOffName))</section>
 
             """
     }
 
-    private func section(_ figure: Figure) -> HTML {
-        """
-        <section id="\(figure.rawValue)"><h2>\(figure.heading)</h2><p class="note">\(figure.definition)</p>
-        \(FigureTable.caveat(distortion(figure)))\(panels(charts.curves(of: figure)))\
-        <div class="panels scroll">\(charts.heatMaps(of: figure).map(\.html))</div>\
-        \(FigureTable.folded(table(figure), as: "Medians and differences"))</section>
+    private func section(_ figure: Figure, _ answer: SweepAnswer) -> HTML {
+        let isAnswer = answer.figures.contains(figure)
+        // The header has the findings of the first figure.
+        let findings = answer.figures.dropFirst().filter { $0 == figure }.flatMap(answer.paragraphs).map {
+            text -> HTML in "<p>\(text)</p>"
+        }
+        let bars = panels(charts.bars(of: figure).map { ($0.title, $0.isFlat ? nil : $0.html) }, stem: figure.rawValue)
+        let levels = sweep.levelTables(of: figure).map { baseline, rows -> HTML in
+            let table = table(sweep.axes.map(\.place) + sweep.arms.map(\.rawValue), rows)
+            return """
+                <details class="folded levels"\(HTML.when(isAnswer, " open"))><summary>Mean differences from \(baseline)</summary>\(table)</details>
+                """
+        }
+        return """
+            <section id="\(figure.rawValue)"><h2>\(figure.heading)</h2><p class="note">\(figure.definition)</p>\(findings)
+            \(FigureTable.caveat(distortion(figure)))\(curves(charts.curves(of: figure), stem: figure.rawValue))\(bars)\
+            <div class="panels">\(charts.heatMaps(of: figure).map { linked($0.html, to: $0.fileName) })</div>\(levels)\
+            \(FigureTable.folded(table(sweep.header, sweep.rows(of: figure)), as: "Medians and differences between arms"))</section>
 
-        """
+            """
     }
 
-    private func table(_ figure: Figure) -> HTML {
-        let heads = sweep.header.map { cell -> HTML in "<th scope=\"col\">\(cell)</th>" }
-        let lines = sweep.rows(of: figure).map { row -> HTML in
-            "<tr>\(row.map { cell -> HTML in "<td>\(cell)</td>" })</tr>"
-        }
+    private func table(_ header: [String], _ rows: [[String]]) -> HTML {
+        let heads = header.map { cell -> HTML in "<th scope=\"col\">\(cell)</th>" }
+        let lines = rows.map { row -> HTML in "<tr>\(row.map { cell -> HTML in "<td>\(cell)</td>" })</tr>" }
         return "<div class=\"scroll\"><table><thead><tr>\(heads)</tr></thead><tbody>\(lines)</tbody></table></div>"
     }
 }

@@ -7,8 +7,8 @@ package struct SweepRemarks {
     /// More sentences of one kind would bury the table.
     private static let limit = 6
 
-    package init(_ grid: [(point: [Scenario.Setting], scenario: Scenario)]) {
-        func name(_ point: [Scenario.Setting]) -> String { point.map(\.text).joined(separator: ", ") }
+    /// - Parameter name: what the report calls a point.
+    package init(_ grid: [(point: [Scenario.Setting], scenario: Scenario)], name: ([Scenario.Setting]) -> String) {
         /// Each sentence once. It names the first point that has it, unless all points have it.
         func collect(_ sentences: (Scenario) -> [String]) -> [String] {
             let all = grid.map { sentences($0.scenario) }

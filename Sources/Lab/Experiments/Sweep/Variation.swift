@@ -7,47 +7,113 @@ package struct Variation: Hashable, Sendable {
     /// As they would be written there; at least one, none twice.
     package var values: [String]
 
+    /// The names of the levels that have one, by value.
+    private var names: [String: String] = [:]
+
     /// More than a picture shows.
     static let valueLimit = 100
+    /// In characters. A name must fit one line of a chart.
+    private static let nameLimit = 50
+    /// In characters. A longer value is too wide for a column of a table.
+    private static let labelLimit = 24
 
     init(place: String, values: [String]) { (self.place, self.values) = (place, values) }
 
     /// Reads `timings.expiry=10s,30s`; nil for anything else. A comma inside brackets or braces belongs to its value.
+    ///
+    /// A level with a name is `{name: short, value: 10s}`.
     package init?(_ text: String) {
         guard let setting = Scenario.Setting(text) else { return nil }
-        var seen: Set<String> = []
-        place = setting.key
-        var depth = 0
+        var (depth, isQuoted) = (0, false)
         let parts = setting.value.split { letter in
+            if letter == "\"", depth > 0 { isQuoted.toggle() }
+            if isQuoted { return false }
             if "[{".contains(letter) { depth += 1 } else if "]}".contains(letter) { depth -= 1 }
             return letter == "," && depth <= 0
         }
-        values = (depth == 0 ? parts : setting.value.split(separator: ",")).map(tidied).filter {
-            !$0.isEmpty && seen.insert($0).inserted
+        self.init(place: setting.key, levels: (depth == 0 ? parts : setting.value.split(separator: ",")).map(tidied))
+    }
+
+    /// Nil if a named level lacks its name or value, or shares one with another level.
+    private init?(place: String, levels: [String]) {
+        self.init(place: place, values: [])
+        for level in levels where !level.isEmpty && values.count <= Self.valueLimit {
+            if let (name, value) = Self.named(level) {
+                guard (1...Self.nameLimit).contains(name.count), !value.isEmpty, !values.contains(value) else {
+                    return nil
+                }
+                names[value] = name
+                values.append(value)
+            } else if !values.contains(level) {
+                values.append(level)
+            } else if names[level] != nil {
+                return nil
+            }
         }
-        guard (1...Self.valueLimit).contains(values.count) else { return nil }
+        guard (1...Self.valueLimit).contains(values.count), Set(labels).count == values.count else { return nil }
+    }
+
+    private static func named(_ level: String) -> (name: String, value: String)? {
+        guard level.hasPrefix("{"), let node = try? ConfigurationFile.document(in: Array(level.utf8), name: ""),
+            case .mapping(let entries) = node.content, entries.map(\.key).sorted() == ["name", "value"]
+        else { return nil }
+        let words = entries.sorted { $0.key < $1.key }.map { tidied(word(of: $0.value)[...]) }
+        return (words[0], words[1])
+    }
+
+    private static func word(of node: YAMLNode) -> String {
+        if case .scalar(let text, _) = node.content { text } else { node.text }
     }
 
     /// Reads the section `vary`.
     static func all(in node: YAMLNode?, log: FaultLog) -> [Variation] {
         guard let node else { return [] }
-        let advice = "vary: give a path and 1 to \(valueLimit) values, such as timings.expiry: [30s, 120s]"
+        let advice =
+            "vary: give a path and 1 to \(valueLimit) values, such as timings.expiry: [30s, 120s]. A level with a name is "
+            + "{name: short, value: 30s}; names have at most \(nameLimit) characters, and no name or named value repeats"
         guard case .mapping(let entries) = node.content else {
             log.report(node.line, advice)
             return []
         }
         return entries.compactMap { entry in
-            let items = if case .sequence(let items) = entry.value.content { items } else { [entry.value] }
-            let words = items.map { item -> String in
-                if case .scalar(let text, _) = item.content { text } else { item.text }
-            }
-            if let read = Variation("\(entry.key)=\(words.joined(separator: ","))") {
-                return read
-            }
-            log.report(entry.line, advice)
-            return nil
+            let read: Variation? =
+                if case .sequence(let items) = entry.value.content {
+                    Variation(place: entry.key, levels: items.map { tidied(word(of: $0)[...]) })
+                } else {
+                    Variation("\(entry.key)=\(word(of: entry.value))")
+                }
+            if read == nil { log.report(entry.line, advice) }
+            return read
         }
     }
+
+    /// As it is typed after `--vary`.
+    package var text: String {
+        let levels = values.map { value in
+            names[value].map { "{name: \(YAMLNode.scalar($0)), value: \(YAMLNode.scalar(value))}" } ?? value
+        }
+        return "\(place)=\(levels.joined(separator: ","))"
+    }
+
+    var hasNames: Bool { !names.isEmpty }
+
+    /// Nil for a level without a name.
+    func name(of value: String) -> String? { names[value] }
+
+    /// What reports call a level: its name, or else its value. A value that is too long for that gets its number, such as `#2`.
+    func label(of value: String) -> String {
+        names[value] ?? (value.count > Self.labelLimit ? "#\((values.firstIndex(of: value) ?? 0) + 1)" : value)
+    }
+
+    var labels: [String] { values.map(label) }
+
+    /// The label of a level, and its value if the label is only a number.
+    func caption(of value: String) -> String {
+        names[value] == nil && label(of: value) != value ? "\(label(of: value)): \(value)" : label(of: value)
+    }
+
+    /// What the labels stand for that are not values, a sentence each.
+    package var key: [String] { values.filter { label(of: $0) != $0 }.map { "\(place)=\(label(of: $0)) is \($0)" } }
 }
 
 private func tidied(_ text: Substring) -> String { text.split(whereSeparator: \.isWhitespace).joined(separator: " ") }

@@ -15,6 +15,8 @@
   // Numbers as ReportText.swift says them.
   const number = (value) => (Math.round(value * 100) / 100).toString().replace("-", "−");
   const seconds = (value) => number(value) + " s";
+  // A length of time has one decimal place, as in the tables.
+  const length = (value) => seconds(Math.round(value * 10) / 10);
   const millis = (value) => value < 1000 ? number(value) + " ms" : number(value / 1000) + " s";
   const bytes = (value) => {
     for (const [size, unit] of [[1e9, "GB"], [1e6, "MB"], [1e3, "kB"]])
@@ -38,7 +40,7 @@
       const broker = spanAt(lane.broker, time);
       const state = data.states[span[2]];
       const below = broker ? ", broker " + data.states[broker[2]] : "";
-      const times = number(span[0]) + " to " + seconds(span[1]) + " (" + seconds(span[1] - span[0]) + ")";
+      const times = number(span[0]) + " to " + seconds(span[1]) + " (" + length(span[1] - span[0]) + ")";
       return [state + below, state + " " + times
         + (broker ? "\nbroker " + data.states[broker[2]] + " since " + seconds(broker[0]) : "")];
     },
@@ -51,6 +53,14 @@
         .filter((_, index) => lane.parts.length === 1 || step[1][index] > 0);
       const text = lane.parts.length === 1 || total === 0 ? "" : " (" + parts.join(", ") + ")";
       return [total + text, total + text + " since " + seconds(step[0])];
+    },
+    owners(lane, time) {
+      const step = lane.steps.findLast(([from]) => from <= time);
+      if (!step) return null;
+      const names = lane.parts.filter((_, index) => step[1][index] > 0);
+      const text = !step[1].length ? "broker not running" : !names.length ? "no owner"
+        : (names.length === 1 ? "owner " : names.length + " owners: ") + names.join(", ");
+      return [text, text + " since " + seconds(step[0])];
     },
     columns(lane, time) {
       const index = Math.min(column(time), lane.counts[0].length - 1);
@@ -140,7 +150,7 @@
   // Every time at which a lane changes, for the keys.
   const changes = [...new Set(data.lanes.flatMap((lane) =>
     lane.kind === "states" ? lane.spans.map(([from]) => from)
-      : lane.kind === "steps" ? lane.steps.map(([from]) => from)
+      : lane.steps ? lane.steps.map(([from]) => from)
       : lane.kind === "marks" ? lane.marks.map(([when]) => when) : []))].sort((one, other) => one - other);
   board.addEventListener("keydown", (event) => {
     const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];

@@ -21,12 +21,13 @@ struct ComparisonPage {
         let others = Set(results.map(\.scenario.title)).subtracting([title]).sorted().map { text -> HTML in
             "<p class=\"question\">and: \(text)</p>"
         }
-        let parts = results.indices.dropFirst().map { number -> HTML in
-            let page = ComparisonPage(
+        let pages = results.indices.dropFirst().map { number in
+            ComparisonPage(
                 comparison: ResultComparison(results[0], results[number], names: (name(0), name(number))),
                 number: number)
-            return
-                "\(HTML.when(results.count > 2, "<h2>\(page.name) compared with A</h2>"))\(page.verdicts)\(page.settings)\(page.figures)"
+        }
+        let parts = pages.map { page -> HTML in
+            "\(HTML.when(results.count > 2, "<h2>\(page.name) compared with A</h2>"))\(page.verdicts)\(page.settings)\(page.figures)"
         }
         return HTMLReport.document(
             title: "Compared: \(title)",
@@ -35,6 +36,7 @@ struct ComparisonPage {
             <p class="eyebrow">Hearsay experiments, compared</p>
             <h1>\(title)</h1>
             \(others)
+            \(findings(pages, of: results[0], namesArms: true))
             \(results.enumerated().map { side(name($0), $1) })
             </header>
             <main>
@@ -44,21 +46,42 @@ struct ComparisonPage {
 
     /// At least two arms of one result.
     static func html(_ arms: [Arm], of result: ExperimentResult) -> HTML {
-        let parts = arms.indices.dropFirst().map { number -> HTML in
-            ComparisonPage(comparison: ResultComparison(arms[0], arms[number], of: result), number: number).figures
+        let pages = arms.indices.dropFirst().map { number in
+            ComparisonPage(comparison: ResultComparison(arms[0], arms[number], of: result), number: number)
         }
+        let parts = pages.map(\.figures)
         return HTMLReport.document(
             title: "Compared: \(result.scenario.title)",
             """
             <header>
             <p class="eyebrow">Hearsay experiment, arms compared</p>
             <h1>\(result.scenario.title)</h1>
+            \(findings(pages, of: result, namesArms: false))
             <p>\(result.realism)</p>
             <p class="facts">\(SettingSection.facts(result))</p>
             </header>
             <main>
             \(parts)\(FigureTable(result: result).definitions)</main>
             """)
+    }
+
+    /// The first figure of the baseline's answer on every side, and the settings in which the sides differ.
+    private static func findings(_ pages: [ComparisonPage], of baseline: ExperimentResult, namesArms: Bool) -> HTML {
+        let figure = ExperimentAnswer(baseline).figures.first
+        let sentences = pages.flatMap { page in
+            page.comparison.rows.filter { $0.figure == figure }.map { row -> HTML in
+                let verdict = row.difference.map { $0.isMoreThanChance == nil ? "" : " \($0.sentence)" } ?? ""
+                return """
+                    <p>\(row.figure.subject)\(namesArms ? " in \(row.arm.rawValue)" : "") was \(row.texts[0]) in \(page.baseline) \
+                    and \(row.texts[1]) in \(page.name).\(verdict)</p>
+                    """
+            }
+        }
+        let varied = pages.map { page -> HTML in
+            let names = page.comparison.settings.map(\.what).filter { $0 != "started" }.joined(separator: ", ")
+            return .when(!names.isEmpty, "<p>\(page.name) differs from \(page.baseline) in: \(names).</p>")
+        }
+        return "<div id=\"findings\">\(sentences)</div>\(varied)"
     }
 
     private static func side(_ name: String, _ result: ExperimentResult) -> HTML {

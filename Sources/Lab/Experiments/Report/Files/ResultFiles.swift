@@ -13,7 +13,7 @@ import Remoting
 ///   that repeats.
 /// - `runs.csv`, where there were several runs: a line for each run, arm and figure, with no value where it does not apply; the same
 ///   stands under `runs` in results.json.
-/// - `scenario.yaml`, the file as it was written, `report.html`, and `timeline-ARM.svg`.
+/// - `scenario.yaml`, the file as it was written, `report.html`, `answer.svg`, and `timeline-ARM.svg`.
 package enum ResultFiles {
     /// What a results.json may hold: a hundred times what the largest scenario gives.
     static let maximumResultBytes = 16 << 20
@@ -23,6 +23,7 @@ package enum ResultFiles {
     static let resultName = "results.json"
     static let reportName = "report.html"
     static let runsName = "runs.csv"
+    static let chartName = "answer.svg"
     /// The copy of the scenario.
     package static let scenarioName = "scenario.yaml"
     static func historyName(_ arm: Arm) -> String { "history-\(arm.rawValue).jsonl" }
@@ -43,6 +44,7 @@ package enum ResultFiles {
             files.append((historyName(arm.arm), { lines(of: arm.history, names) }))
             files.append((timelineName(arm.arm), { Array(TimelineFile(timeline, arm: arm.arm).text.utf8) }))
         }
+        if let chart = ExperimentAnswer(result).chartFile { files.append((chartName, { Array(chart.utf8) })) }
         if !result.runs.isEmpty { files.append((runsName, { Array(table(result.runs).utf8) })) }
         if let yaml = result.scenario.yaml { files.append((scenarioName, { Array(yaml.utf8) })) }
         files.append((reportName, { Array(HTMLReport.page(result, timeline).utf8) }))
@@ -56,7 +58,7 @@ package enum ResultFiles {
     }
 
     private static var allNames: [String] {
-        [resultName, reportName, runsName] + Arm.allCases.map(historyName) + Arm.allCases.map(timelineName)
+        [resultName, reportName, runsName, chartName] + Arm.allCases.map(historyName) + Arm.allCases.map(timelineName)
     }
 
     /// Whether the directory has a result of more than one run.
@@ -141,7 +143,7 @@ package enum ResultFiles {
         return events
     }
 
-    private static func contents(of path: String, atMost limit: Int) throws(ExperimentError) -> [UInt8] {
+    static func contents(of path: String, atMost limit: Int) throws(ExperimentError) -> [UInt8] {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw ExperimentError("cannot open \(path): \(String(cString: strerror(errno)))") }
         defer { close(descriptor) }

@@ -13,7 +13,14 @@ struct EvidenceSection {
             html +=
                 "<details><summary>\(ResultFiles.scenarioName)</summary><pre id=\"scenario\">\(yaml)</pre></details>\n"
         }
-        let rows = files.map { name, content -> HTML in "<dt>\(name)</dt><dd>\(content)</dd>\n" }
+        let rows = files.map { name, content -> HTML in
+            // A directory, or a name that stands for one file of each arm, is no link.
+            let isFile = !name.hasSuffix("/") && !name.contains("-ARM.")
+            let address =
+                "./" + name.replacing("%", with: "%25").replacing("#", with: "%23").replacing("?", with: "%3F")
+            let term: HTML = isFile ? "<a href=\"\(address)\">\(name)</a>" : "\(name)"
+            return "<dt>\(term)</dt><dd>\(content)</dd>\n"
+        }
         return "\(html)<h2>Raw data</h2>\n<dl class=\"setting\" id=\"files\">\n\(rows)</dl>\n"
     }
 }

@@ -37,7 +37,7 @@ struct LaneData {
             json.member("spans", spans) { write($1, to: &$0) }
             json.member("broker", shadow) { write($1, to: &$0) }
         case .steps(let steps, let parts):
-            json.member("kind", "steps")
+            json.member("kind", lane.subject.group == .queues ? "owners" : "steps")
             json.member("parts", parts)
             json.member("steps", steps) { json, step in
                 json.array { json in

@@ -13,11 +13,6 @@ enum ReportText {
     /// `182.25 s`.
     static func seconds(_ value: Double) -> String { number(value) + " s" }
 
-    /// `2.13 ms`, `3.01 s`.
-    static func milliseconds(_ value: Double) -> String {
-        value < 1000 ? number(value) + " ms" : number(value / 1000) + " s"
-    }
-
     /// `1.48 kB/s`, `9.5/s`.
     static func rate(_ value: Double, _ unit: String) -> String {
         unit == "B/s" ? bytes(Int(value.rounded())) + "/s" : number(value) + unit

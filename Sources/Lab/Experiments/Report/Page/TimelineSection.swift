@@ -25,6 +25,7 @@ struct TimelineSection {
         """
         <section id="timeline" aria-labelledby="timeline-title">
         <h2 id="timeline-title">Timeline</h2>
+        <p class="note">\(runNote)As files: \(fileLinks)</p>
         <svg class="defs" aria-hidden="true">\(definitions)</svg>
         \(legend)
         \(tools)
@@ -45,6 +46,16 @@ struct TimelineSection {
     }
 
     // MARK: Around the lanes
+
+    private var runNote: String {
+        guard result.runs.count > 1 else { return "" }
+        return
+            "This is run \(result.runs[0].number) of \(result.runs.count), so its values can differ from the medians above. "
+    }
+
+    private var fileLinks: [HTML] {
+        result.arms.map { ResultFiles.timelineName($0.arm) }.map { name -> HTML in "<a href=\"\(name)\">\(name)</a> " }
+    }
 
     private var tools: HTML {
         let choice: HTML = """
@@ -94,7 +105,7 @@ struct TimelineSection {
     private var faultRows: HTML {
         let rows = plannedFaults.map { number, text, times, marks in
             row(
-                "faults", label: "fault \(number)",
+                "faults", label: "fault \(number)<span class=\"what\">: \(text)</span>",
                 plot:
                     "<svg class=\"plot\" height=\"24\" role=\"img\" aria-label=\"fault \(number): \(text), \(times)\">\(marks)</svg>",
                 value: "<span>\(times)</span>")

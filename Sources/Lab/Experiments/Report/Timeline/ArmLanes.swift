@@ -9,10 +9,12 @@ struct ArmLanes {
     private let arm: Arm
     private let span: TimeSpan
     private let history: [HistoryEvent]
+    private let figures: [Figure: Double]
 
     /// The lanes of one arm.
     static func lanes(of result: ArmResult, scenario: Scenario, span: TimeSpan) -> [Lane] {
-        let maker = ArmLanes(scenario: scenario, arm: result.arm, span: span, history: result.history)
+        let maker = ArmLanes(
+            scenario: scenario, arm: result.arm, span: span, history: result.history, figures: result.figures)
         return maker.processes() + maker.sights() + maker.topics() + maker.gossip() + maker.clients() + maker.queues()
             + [maker.reports()]
     }
@@ -24,6 +26,9 @@ struct ArmLanes {
             arm: arm, subject: Lane.Subject(group: group, order: order, title: title), content: content,
             summary: summary)
     }
+
+    /// A length of time as the tables show it, so that a lane and a figure never give one value in two ways.
+    private static func length(_ seconds: Double) -> String { Figure.routeGap.text(seconds) }
 
     // MARK: States
 
@@ -82,12 +87,12 @@ struct ArmLanes {
         }
     }
 
-    /// How long each unusual state lasted: `absent 182.25 s, learned 5.5 s`.
+    /// How long each unusual state lasted: `absent 182.3 s, learned 5.5 s`.
     private static func summary(of spans: [StateSpan], usual: LaneState) -> String {
         if spans.isEmpty { return "no data" }
         let parts = LaneState.allCases.compactMap { state -> String? in
             let total = spans.filter { $0.state == state }.reduce(0) { $0 + $1.to - $1.from }
-            return total > 0 && state != usual ? "\(state.title) \(ReportText.seconds(total))" : nil
+            return total > 0 && state != usual ? "\(state.title) \(length(total))" : nil
         }
         return parts.isEmpty ? "\(usual.title) throughout" : parts.joined(separator: ", ")
     }
@@ -157,7 +162,7 @@ struct ArmLanes {
             switch event.kind {
             case .divergences(let node, let count): counts[node] = count
             case .process(.node(let node), let state): isUp[node] = state == .up
-            case .gossipBytes(let node, let total):
+            case .gossipBytes(let node, let total) where scenario.measures(.node(node)):
                 totals[node].take(total, at: event.time, into: &rates, span)
                 continue
             default: continue
@@ -172,7 +177,7 @@ struct ArmLanes {
             hasReports ? "at most \(most) at a time" : "no gossip")
         let traffic = lane(
             .gossip, 1, "bytes sent",
-            .rates(rates, unit: "B/s"), ReportText.bytes(totals.reduce(0) { $0 + $1.grown }))
+            .rates(rates, unit: "B/s"), Figure.gossipBytes.text(figures[.gossipBytes]))
         return [differences, traffic]
     }
 
@@ -204,7 +209,7 @@ struct ArmLanes {
     private func lanes(of story: ClientStory, _ name: String, order: Int) -> [Lane] {
         let spans = StateSpan.between(
             story.standings.map { ($0, $1.holdsDead ? .stale : $1.lacksLiving ? .lacking : .whole) }, in: span)
-        let lost = story.timeLost > 0 ? "; \(ReportText.seconds(story.timeLost)) lost" : ""
+        let lost = story.timeLost > 0 ? "; \(Self.length(story.timeLost)) lost" : ""
         let asked = story.asked.suffix(story.nodes(during: span.start...span.end).count).prefix(Lane.Mark.maximumCount)
         let marks = asked.map { Lane.Mark(time: max($0, span.start), kind: .note, text: scenario.nodes[$1].name) }
         return [
@@ -227,7 +232,7 @@ struct ArmLanes {
                     ("no owner", group.time(ofQueue: index, until: span.end) { $0 == 0 }),
                     ("two owners", group.time(ofQueue: index, until: span.end) { $0 > 1 }),
                 ]
-                let faults = times.filter { $1 > 0 }.map { "\($0) \(ReportText.seconds($1))" }
+                let faults = times.filter { $1 > 0 }.map { "\($0) \(Self.length($1))" }
                 lanes.append(
                     lane(
                         .queues, lanes.count, "\(group.name): \(queue.group) queue \(queue.id)",
@@ -266,7 +271,9 @@ struct ArmLanes {
         }
         let all = Self.latency(values.flatMap { $0 })
         let summary =
-            all.map { "median \(ReportText.milliseconds($0.median)), 99 % \(ReportText.milliseconds($0.high))" }
+            all.map {
+                "median \(Figure.sendLatencyMedian.text($0.median)), 99 % \(Figure.sendLatencyP99.text($0.high))"
+            }
             ?? "none sent"
         return lane(.clients, order, "\(name): latency", .latencies(values.map(Self.latency)), summary)
     }

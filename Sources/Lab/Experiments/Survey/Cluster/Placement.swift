@@ -1,10 +1,10 @@
 /// Where nodes and brokers run, and which groups have each topic. Unlike a scenario, it has no limit on its size.
-struct Placement {
-    struct Place: Hashable {
+struct Placement: Codable {
+    struct Place: Hashable, Codable {
         var machine: String?, site: String?
     }
 
-    struct Group {
+    struct Group: Codable {
         var name: String
         /// The master is first.
         var replicas: [Place]
@@ -20,7 +20,7 @@ struct Placement {
         }
     }
 
-    struct Topic {
+    struct Topic: Codable {
         var name: String
         /// Ascending indices of `groups`; never empty.
         var groups: [Int]
@@ -41,6 +41,22 @@ struct Placement {
     var places: [Place] { nodes + groups.flatMap(\.replicas) }
     var sites: [String] { Set(places.compactMap(\.site)).sorted() }
     var machines: [String] { Set(places.compactMap(\.machine)).sorted() }
+
+    /// For each group, how much the topics depend on its master. The whole part counts the topics that its death stops, and the
+    /// fraction is its share of the other topics.
+    var dependence: [Double] {
+        var (stopped, shares) = (groups.map { _ in 0.0 }, groups.map { _ in 0.0 })
+        for topic in topics {
+            for group in topic.groups {
+                if topic.groups.count == 1, !groups[group].survives([0]) {
+                    stopped[group] += 1
+                } else {
+                    shares[group] += 1 / Double(topic.groups.count)
+                }
+            }
+        }
+        return zip(stopped, shares).map { $0 + $1 / Double(topics.count + 1) }
+    }
 }
 
 extension Placement {

@@ -26,17 +26,21 @@ struct Reduction {
     private(set) var notes: [String] = []
     /// The masters and topics that are not simulated, a sentence each.
     private(set) var omissions: [String] = []
+    /// For each group of `placement`, its `Placement.dependence` in the whole cluster.
+    private(set) var dependence: [Double] = []
     private let whole: Placement
     /// Indices of the whole cluster's groups.
     private var kept: Set<Int> = []
 
     init(_ whole: Placement) {
         self.whole = whole
-        let representatives = chooseTopics()
+        let all = whole.dependence
+        let representatives = chooseTopics(by: all)
         for group in alternating(Array(whole.groups.indices)) where kept.count < Scenario.Limits.groups {
             kept.insert(group)
         }
         let groups = kept.sorted()
+        dependence = groups.map { all[$0] }
         placement.nodes = Array(whole.nodes.prefix(Self.nodeLimit))
         placement.groups = groups.map { index in
             var group = whole.groups[index]
@@ -69,23 +73,26 @@ struct Reduction {
     }
 
     /// Takes the commonest shape and those with the fewest masters, and keeps the groups that they need.
-    private mutating func chooseTopics() -> [Placement.Topic] {
+    private mutating func chooseTopics(by dependence: [Double]) -> [Placement.Topic] {
         var shapes = Dictionary(grouping: whole.topics, by: shape).values.sorted {
             ($0[0].groups.count, $1.count, $0[0].name) < ($1[0].groups.count, $0.count, $1[0].name)
         }
         let commonest = shapes.remove(at: shapes.indices.max { shapes[$0].count < shapes[$1].count } ?? 0)
         let limit = min(Self.shapeLimit, Scenario.Limits.clients / max(1, whole.sites.count))
         var (chosen, leftOut) = ([Placement.Topic](), [String]())
-        // Representatives share their masters where they can, so that more brokers stay interchangeable.
+        // A representative is on the master that most topics depend on. Among equal masters, representatives share theirs, so that
+        // more brokers stay interchangeable.
         var shared: Set<Int> = []
+        func rank(_ topic: Placement.Topic) -> (Double, Int) {
+            (-(topic.groups.map { dependence[$0] }.max() ?? 0), topic.groups.count { !shared.contains($0) })
+        }
         for alike in [commonest] + shapes {
-            var topic = alike.min {
-                $0.groups.count { !shared.contains($0) } < $1.groups.count { !shared.contains($0) }
-            }!
+            var topic = alike.min { rank($0) < rank($1) }!
             topic.queues =
                 Dictionary(grouping: alike, by: \.queues).max { ($0.value.count, $0.key) < ($1.value.count, $1.key) }!
                 .key
-            let ranked = alternating(topic.groups.filter(kept.contains) + topic.groups.filter { !kept.contains($0) })
+            let fresh = topic.groups.filter { !kept.contains($0) }.sorted { dependence[$0] > dependence[$1] }
+            let ranked = alternating(topic.groups.filter(kept.contains) + fresh)
             let needed = kept.union(
                 ranked.prefix(min(shape(of: topic).masters.values.reduce(0, +), Scenario.Limits.groups / 2)))
             guard chosen.count < max(1, limit), needed.count <= Scenario.Limits.groups else {

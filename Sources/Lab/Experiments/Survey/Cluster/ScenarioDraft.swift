@@ -8,6 +8,8 @@ struct ScenarioDraft {
     private(set) var notes: [String]
     /// What the file leaves out, a sentence each.
     let omissions: [String]
+    /// See `Reduction.dependence`; by the name that a group has in the file.
+    private(set) var dependence: [String: Double] = [:]
     private var placement: Placement
     private let weights: [Int]
     /// Groups, machines and sites share their names with nodes, clients and the collective words.
@@ -15,7 +17,7 @@ struct ScenarioDraft {
         "nodes brokers clients everybody masters slaves producers consumers majority minority others nobody and null"
             .split(separator: " ").map(String.init))
 
-    init(_ cluster: RunningCluster) {
+    init(_ cluster: ClusterRecord) {
         let reduction = Reduction(cluster.placement)
         (placement, weights, notes) = (reduction.placement, reduction.weights, reduction.notes)
         omissions = reduction.omissions
@@ -26,12 +28,15 @@ struct ScenarioDraft {
         for (index, topic) in placement.topics.enumerated() where !NameRule.topic.allows(topic.name) {
             placement.topics[index].name = name(topic.name, .topic)
         }
+        dependence = Dictionary(uniqueKeysWithValues: zip(placement.groups.map(\.name), reduction.dependence))
+        let arms: [Arm] = cluster.gossip.map { [$0, .stock] } ?? [.stock, .protect]
         let head = [
             "# Written by hearsay experiment survey, which replaces it when it reads the cluster again. Edit a copy, and",
             "# survey that. hearsay experiment new explains every key.",
             "name: \(Self.scalar(Self.word(cluster.name)))",
             "title: \(YAMLNode.scalar("Cluster \(Self.word(cluster.name)), as its NameServers listed it"))",
-            "arms: [stock, \((cluster.gossip ?? .protect).rawValue)]", "timings: {scan: 5s}",
+            "arms: \(Self.list(arms.map(\.rawValue)))  # the first stands for the cluster as it is",
+            "timings: {scan: 5s}",
             "nodes: \(placement.nodes.count)",
         ]
         let locations = machineLines() + siteLines()
@@ -47,6 +52,7 @@ struct ScenarioDraft {
             : "a Java producer and a consumer group of two members"
         return [
             "One topic stands for all that are placed alike: \(enumeration(topics)). System topics are left out.",
+            "All simulated topics have the same traffic, so a share of failed sends is not a share of your topics.",
             "Each simulated topic has \(clients). A producer sends once a second, and clients list all nodes.",
             "Timings are RocketMQ's defaults, without fast failover; --set changes that.",
         ]

@@ -31,6 +31,10 @@ package struct SurveyedCluster {
     private(set) var placement: Placement
     /// The arm that the cluster runs today. For a file, that is the first one.
     private(set) var present: Arm
+    /// Nil unless it is a running cluster, or the saved model of one.
+    package private(set) var record: ClusterRecord?
+    /// `Placement.dependence`, by the names of the scenario's groups.
+    private(set) var dependence: [String: Double] = [:]
     /// What every figure depends on, what is left out of this cluster, and the other assumptions.
     private var premises: [String] = [], omissions: [String] = [], details: [String] = []
 
@@ -40,13 +44,23 @@ package struct SurveyedCluster {
     /// - Parameter path: a scenario file; nil for three sites.
     package init(path: String?, changes: [Scenario.Setting]) throws {
         let bytes = try path.map(ConfigurationFile.read) ?? Array(Self.defaultFile.utf8)
-        try self.init(bytes, name: path ?? "the default cluster", changes)
+        if let path, let record = try ClusterRecord(ofModel: bytes, at: path) {
+            try self.init(record, changes)
+        } else {
+            try self.init(bytes, name: path ?? "the default cluster", changes)
+        }
     }
 
-    package init(_ running: RunningCluster, changes: [Scenario.Setting]) throws {
+    /// - Parameter options: those with which a command reaches the cluster.
+    package init(_ running: RunningCluster, options: [String] = [], changes: [Scenario.Setting]) throws {
+        try self.init(ClusterRecord(running, options: options), changes)
+    }
+
+    private init(_ running: ClusterRecord, _ changes: [Scenario.Setting]) throws {
         let draft = ScenarioDraft(running)
         try self.init(Array(draft.yaml.utf8), name: "the scenario of \(running.name)", changes)
         (placement, present) = (running.placement, running.gossip ?? present)
+        (record, dependence) = (running, draft.dependence)
         let today =
             running.gossip == nil ? "\(present.surveyName) stands for the cluster as it is" : "the nodes gossip already"
         premises.insert("Each address is a machine.", at: 0)
@@ -74,7 +88,13 @@ package struct SurveyedCluster {
         premises = ["Sends are synchronous" + (hasKeys ? "." : " and without keys; keyed sends fail more often.")]
         (omissions, details) = (blindSpots, assumptionsOnReplicas)
         if document["clients"]?["firstNodes"] == nil { try document.set(["clients", "firstNodes"], to: "even") }
+        dependence = Dictionary(zip(placement.groups.map(\.name), placement.dependence), uniquingKeysWith: max)
         try dropIdleTopics()
+        // The marks "better" and "worse" compare with the first arm, and they are about gossip also if the cluster has it already.
+        if present.protects, scenario.arms.contains(.stock) {
+            scenario.arms = [.stock] + scenario.arms.filter { $0 != .stock }
+            try document.set(["arms"], to: "[\(scenario.arms.map(\.rawValue).joined(separator: ", "))]")
+        }
     }
 
     private static func withoutFaults(_ document: YAMLNode) -> YAMLNode {

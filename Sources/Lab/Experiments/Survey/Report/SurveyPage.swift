@@ -17,7 +17,9 @@ extension SurveyReport {
             <header>
             <p class="eyebrow">Hearsay survey · \(routes.summary)</p>
             <h1>Which faults hurt this cluster?</h1>
-            <p id="findings">\(routes.answer) \(answer) \(coverage ?? "")</p>
+            <p id="findings"><b>\(headline { $0.title + ($0.length.map { " for \($0)" } ?? "") })</b></p>
+            <p>\(routes.answer) \(answer)</p>
+            <p id="varied">Each fault was simulated under \(enumeration(armNames)). The present set-up is \(present.surveyName). \(coverage ?? "")</p>
             </header>
             <main>
             \(adviceSection)\(routeSection)

@@ -8,6 +8,10 @@ package struct SurveyReport: Encodable {
     let runs: Int
     /// False if the survey was interrupted.
     let complete: Bool
+    /// The arm that stands for the cluster as it is.
+    let present: Arm
+    /// The arm whose harm orders the faults; nil for the arm that has the most. The sum of all arms breaks ties.
+    let rankedBy: Arm?
     let routes: RouteFindings
     /// Worst first.
     let faults: [SurveyRow]
@@ -28,8 +32,11 @@ package struct SurveyReport: Encodable {
         (name, self.folder, seed, runs) = (cluster.name, folder, cluster.seed, sweep.runs)
         (arms, figures, complete) = (sweep.arms.map(\.rawValue), cluster.clientFigures, study.isComplete)
         (routes, advice) = (study.advice.routes, study.advice.steps)
-        let present = study.survey.comparedArm
-        func harm(_ row: SurveyRow) -> Double { study.survey.scope == .brief ? row.harm(in: present) : row.harm }
+        let ranking = study.survey.scope == .brief ? study.survey.comparedArm : nil
+        (present, rankedBy) = (study.survey.cluster.present, ranking)
+        func harm(_ row: SurveyRow) -> (Double, Double) {
+            (ranking.map(row.harm) ?? row.harm, sweep.arms.reduce(0) { $0 + row.harm(in: $1) })
+        }
         (faults, leftOut) = (study.rows.sorted { harm($0) > harm($1) }, study.survey.leftOut)
         notRun = study.survey.cases.filter { sweep.records(at: $0.point).isEmpty }.map(\.scenario.name)
         realism = cluster.realism(of: sweep.arms, driver: .simulated).replacing("stock is ", with: "")
@@ -66,6 +73,28 @@ package struct SurveyReport: Encodable {
         return start + clauses.joined() + "."
     }
 
+    /// The first row and its harm, in one sentence. `title` names a row.
+    func headline(_ title: (SurveyRow) -> String) -> String {
+        guard let worst = faults.first else { return answer }
+        let start = complete ? "What hurts most: " : "Interrupted. What hurts most so far: "
+        let arm = rankedBy ?? arms.compactMap(Arm.init).max { worst.harm(in: $0) < worst.harm(in: $1) } ?? present
+        guard worst.harm(in: arm) > 0 else { return start + "none of these faults harms the cluster as it is." }
+        let harms = Figure.ofClients.filter { $0.unit == .count }.compactMap { figure -> String? in
+            guard let mean = worst[arm, figure]?.mean, mean > 0 else { return nil }
+            return "\(figure == .sendsFailed ? shareText(mean, of: worst.sends) : meanText(mean)) \(figure.surveyName)"
+        }
+        return start + "\(title(worst)), with \(enumeration(harms))\(arm == present ? "" : " under \(arm.surveyName)")."
+    }
+
+    /// What orders the rows, as the end of a sentence.
+    var ranking: String {
+        let start = "ranked by failed + duplicates + late"
+        guard arms.count > 1 else { return start }
+        guard let rankedBy else { return start + " in the arm that has the most" }
+        let others = armNames.filter { $0 != rankedBy.surveyName }
+        return start + " under \(rankedBy.surveyName), then under \(enumeration(others))"
+    }
+
     /// Nil if every fault has a case.
     var coverage: String? { leftOut == 0 ? nil : "Left out: \(counted(leftOut, "more fault")), which --all tries." }
 
@@ -73,7 +102,7 @@ package struct SurveyReport: Encodable {
     var method: String {
         let means =
             "Figures are means. Sends are summed over all producers; the other figures are "
-            + "the worst consumer group's. Rows are ranked by failed + duplicates + late."
+            + "the worst consumer group's. Rows are \(ranking)."
         guard arms.count > 1 else { return means }
         return means
             + " A figure is better or worse than under \(armNames[0]) if the difference is large and its paired "

@@ -35,7 +35,7 @@ package struct SurveyScreen {
             row.title + (survey.lengths.count > 1 ? " for \(row.length ?? "")" : "")
         }
         let table = report.harmful.isEmpty ? [] : SurveyTable(report).narrow(width: Self.width - 2, title: title)
-        var lines = fill(headline(report, in: survey.comparedArm, title), atMost: 2) + table.map { "  " + $0 }
+        var lines = fill(report.headline(title), atMost: 2) + table.map { "  " + $0 }
         let harmless = report.faults.filter { $0.harm == 0 }.map(title)
         if !harmless.isEmpty {
             lines += fill("  No harm: \(harmless.joined(separator: "; ")).", atMost: 2 * harmless.count)
@@ -85,24 +85,13 @@ package struct SurveyScreen {
 
     // MARK: After the runs
 
-    private func headline(_ report: SurveyReport, in arm: Arm, _ title: (SurveyRow) -> String) -> String {
-        guard let worst = report.faults.first else { return report.answer }
-        let start = report.complete ? "What hurts most: " : "Interrupted. What hurts most so far: "
-        guard worst.harm(in: arm) > 0 else { return start + "none of these faults harms the cluster as it is." }
-        let harms = Figure.ofClients.filter { $0.unit == .count }.compactMap { figure -> String? in
-            guard let mean = worst[arm, figure]?.mean, mean > 0 else { return nil }
-            return "\(figure == .sendsFailed ? shareText(mean, of: worst.sends) : meanText(mean)) \(figure.surveyName)"
-        }
-        return start + "\(title(worst)), with \(enumeration(harms))."
-    }
-
     private func basis(of report: SurveyReport, _ survey: Survey) -> String {
         let runs = report.faults.allSatisfy { $0.runs == report.runs } ? "\(report.runs)" : "up to \(report.runs)"
         let sentences: [String?] = [
             report.faults.isEmpty
                 ? nil
-                : "Means of \(runs) simulated runs with faults of \(enumeration(survey.lengths.map(\.text))), ranked by failed + "
-                    + "duplicates + late. Brokers, clients and Apache's NameServer are models; consumers are Java push consumers only.",
+                : "Means of \(runs) simulated runs with faults of \(enumeration(survey.lengths.map(\.text))), "
+                    + "\(report.ranking). Brokers, clients and Apache's NameServer are models; consumers are Java push consumers only.",
             report.notRun.isEmpty ? nil : "Not run yet: \(counted(report.notRun.count, "fault")).", report.coverage,
         ]
         return sentences.compactMap(\.self).joined(separator: " ")
