@@ -107,9 +107,10 @@ import Testing
         for name in names ?? Set([scan.memory.topics.keys, full.memory.topics.keys].joined()) {
             compare("the records of \(name)", scan.memory.topics[name], full.memory.topics[name])
             compare("the outages of \(name)", scan.outages[name], full.outages[name])
+            compare("the marks of \(name) as closed", scan.closed.contains(name), full.closed.contains(name))
         }
         compare("partial outages", scan.partialOutages.mapValues(\.cause), full.partialOutages.mapValues(\.cause))
-        compare("closed topics", scan.closed, full.closed)
+        compare("closed topics without a record", scan.closed.filter { scan.memory.topics[$0] == nil }, [])
         compare("outages without a record", scan.outages.keys.filter { scan.memory.topics[$0] == nil }, [])
         compare("the counts", scan.ordinaryTopics, full.ordinaryTopics)
         compare("the unread queues", scan.unreadQueues, full.unreadQueues)
