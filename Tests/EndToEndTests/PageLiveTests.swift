@@ -15,6 +15,19 @@ struct PageLiveTests {
 
     init() throws { session = try PageSession() }
 
+    @Test func theTrafficChartsSayThatTheirHistoryIsMissing() throws {
+        let page = try session.open("#overview")
+        try page.evaluate(
+            """
+            window.realFetch = fetch;
+            window.fetch = (url, ...rest) => `${url}`.includes("history") ? Promise.reject(new TypeError()) : realFetch(url, ...rest);
+            location.hash = "#overview&span=3600";
+            """)
+        try page.expect("#traffic-status", toMatch: ".")
+        try page.evaluate("void (window.fetch = realFetch)")
+        try page.expect("#traffic-status", toMatch: "^$")
+    }
+
     @Test func openViewsFollowTheNodes() throws {
         try session.register("broker-a", host: 1, topics: ["A", "B"])
         let master = try session.register("broker-b", host: 2, topics: ["payments", "refunds"])

@@ -3,7 +3,7 @@
 // A part is loading, current, stale or failed, and its status line says which. A new subject empties it at once.
 
 import { short, t } from "./language.js";
-import { ask, summary } from "./requests.js";
+import { ask, failureText, summary } from "./requests.js";
 import { say } from "./words.js";
 
 /// The time between a response and the next request, in milliseconds. Within these limits it is `pauseFactor` times as long as the
@@ -83,8 +83,7 @@ class Part {
     const waiting = this.#running ? now - this.#running.since : 0;
     if (waiting > timeout) this.#running.controller.abort(new Error(t("list.timeout", { time: short(timeout) })));
     const isStale = Boolean(data) && (Boolean(error) || link === "lost" || waiting > staleAfter.waiting || now - data.at > staleAfter.age);
-    // The browser's own message for a network error is technical, and always English.
-    const failure = error && (explain?.(error) ?? t("list.failed", { reason: error instanceof TypeError ? t("list.unreachable") : error.message }));
+    const failure = error && (explain?.(error) ?? failureText(error));
     say(status, !this.#subject ? "" : summary(failure, isStale && t("list.stale", { time: short(now - data.at) }), data ? data.text : !error && t("list.loading")));
     status.classList.toggle("odd", isStale || Boolean(error));
     for (const element of content) element.classList.toggle("stale", isStale);

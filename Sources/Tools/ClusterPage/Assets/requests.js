@@ -19,3 +19,6 @@ export const cut = (shown, count) => count > shown && t("list.cutSearch", { show
 
 /// The server's reasons why a list is incomplete.
 export const warnings = (notes) => notes.map((reason) => make("p", { class: "hint odd warning" }, t("list.incomplete", { reason })));
+
+/// The message for a failed request. The browser's own one for a network error is technical, and always English.
+export const failureText = (error) => t("list.failed", { reason: error instanceof TypeError ? t("list.unreachable") : error.message });

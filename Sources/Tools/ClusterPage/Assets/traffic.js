@@ -2,14 +2,14 @@
 
 import { Chart } from "./charts.js";
 import { t } from "./language.js";
-import { ask } from "./requests.js";
-import { clock, find } from "./words.js";
+import { ask, failureText } from "./requests.js";
+import { clock, find, say } from "./words.js";
 
 /// How often the history of a long time range is loaded again, in milliseconds.
 const reloadInterval = 60_000;
 
 const charts = ["lookups", "registrations"].map((name) => [name, new Chart(name, t(`traffic.${name}`))]);
-const span = find("span");
+const [span, status] = [find("span"), find("traffic-status")];
 let loadedAt;
 
 const loadHistory = async () => {
@@ -21,7 +21,12 @@ const loadHistory = async () => {
     charts.forEach(([, chart], column) => chart.remember(seconds * 1000, traffic.map(({ node, samples }) => ({
       name: node, points: samples.map((sample) => [clock.at(sample[0]), sample[column + 1] * 1000 / sample[3]]),
     }))));
-  } catch { /* The stream reports a lost connection. */ }
+    say(status, "");
+  } catch (error) {
+    say(status, failureText(error));
+    // The next round tries again.
+    loadedAt = undefined;
+  }
 };
 
 span.addEventListener("change", loadHistory);
