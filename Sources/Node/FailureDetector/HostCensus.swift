@@ -20,6 +20,9 @@ struct HostCensus {
     init(outageShare: Int) { self.outageShare = outageShare }
 
     var count: Int { hosts.count }
+    /// Whether the next `judge` begins an outage.
+    var isOutageDue: Bool { !isOutage && exceedsShare }
+    private var exceedsShare: Bool { silentCount * 100 > hosts.count * outageShare }
 
     mutating func add(_ host: String) { change(host, brokers: 1, silent: 0) }
     mutating func remove(_ host: String) { change(host, brokers: -1, silent: 0) }
@@ -35,7 +38,7 @@ struct HostCensus {
 
     /// Brings `isOutage` up to date, and returns what has changed.
     mutating func judge(now: Instant, grace: Duration) -> Change? {
-        if silentCount * 100 > hosts.count * outageShare {
+        if exceedsShare {
             outageEnd = .distantFuture
             defer { isOutage = true }
             return isOutage ? nil : .began

@@ -33,6 +33,16 @@ import Testing
         #expect(bench.detector.excludedCount == 0 && bench.detector.figures.keptInOutage == 2)
     }
 
+    /// A learned broker that registers is removed, and added again under another id.
+    @Test(arguments: [false, true]) func aRemovalBeginsAnOutageUnlessItsHostReturnsAtOnce(returns: Bool) {
+        let bench = bench(hosts: "abcd")
+        bench.wait(.seconds(40)) { bench.answer { $0.entry.number >= 2 } }
+        bench.handle(.removed(.firstHand(ReplicaToken(number: 3))))
+        if returns { bench.add(4, host: "d") }
+        bench.wait(.zero)
+        #expect(bench.detector.isOutage == !returns && bench.detector.counters.returns == (returns ? 0 : 2))
+    }
+
     /// The hosts come back within one probe interval of each other, and only the one that stays away is excluded.
     @Test func itIsJudgedAgainAsHostsReturn() {
         let bench = bench(hosts: "abcde")
