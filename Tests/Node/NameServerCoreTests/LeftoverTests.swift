@@ -206,6 +206,23 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         #expect(node.writers("Orders") == "aB")
     }
 
+    /// The slave still has the topics, with the permission of before the wipe.
+    @Test(arguments: [1, 4]) func theyKeepTheirWipeIfTheSlaveRegistersBeforeItsMaster(rounds: Int) {
+        let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
+        let slave = whole.with { ($0.id, $0.address, $0.actingMaster) = ("1", "10.0.0.2:10911", "false") }
+        source.register(whole)
+        repeatTable(times: rounds, at: source)
+        source.register(slave, from: 2)
+        _ = source.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
+        node.takeHandover(from: source)
+        for node in [source, node] {
+            node.register(slave, from: 2)
+            node.register(reduced)
+        }
+        #expect(node.writers("Solo") == "a")
+        expectSameRoutes(node, source)
+    }
+
     @Test(arguments: [false, true]) func theyStayWithALearnedOldSlaveWhenTheMasterLeaves(masterRegisters: Bool) {
         let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
         let master = whole.with { $0.actingMaster = nil }

@@ -154,7 +154,8 @@ extension BrokerRegistry {
         return first?.brokerID == 0 ? nil : first?.replica
     }
 
-    /// Gives the first-hand group the learned entry's topics that it lacks, and the marks of those that its master has not named.
+    /// Gives the first-hand group the learned entry's topics that it lacks, and those that its master no longer has. A slave
+    /// may have registered the latter here, but without their marks, and without what an operator has changed.
     mutating func keepTopics(of id: LearnedID, in group: GroupID) {
         let entry = learnedTable[id]
         let master = tables.groups[group].slot(0).flatMap { tables.live(of: $0, in: group) }
@@ -164,10 +165,9 @@ extension BrokerRegistry {
         for place in entry.places {
             let (queue, name) = (learnedTable[place], learnedTable.topicNames.bytes(of: place.topic))
             if let topic = tables.names.topics.lookup(name), tables.topics.entry(of: group, in: topic) != nil {
-                guard queue.settings.isDropped else { continue }
+                guard queue.topic.marks.presence != .assumed else { continue }
                 if named == nil { named = Set(master.map { tables.live[$0].topics.ids } ?? []) }
-                if named?.contains(topic) == false { tables.markDropped(topic, in: group) }
-                continue
+                if named?.contains(topic) == true { continue }
             }
             var kept = QueueEntry(group: group, settings: queue.settings)
             if isReadOnly { kept.permission &= ~PermissionBits.write }
