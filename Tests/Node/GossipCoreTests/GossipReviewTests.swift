@@ -140,6 +140,21 @@ struct GossipReviewTests {
         #expect(a.learned.isEmpty)
     }
 
+    /// The peer's clock has paused, so the last heartbeat seems later than the broker's death.
+    @Test(arguments: [GossipMode.protect, .replicate]) func aPausedPeerHandsOverNoBrokerThatDiedHere(mode: GossipMode) {
+        let cluster = CoreCluster(["a", "b"], mode: mode)
+        let (a, b) = (cluster["a"], cluster["b"])
+        cluster.run(.seconds(3))
+        for broker in 1...2 { cluster.register(broker, at: b) }
+        cluster.freeze(b, for: .seconds(5))
+        cluster.restart(a, incarnation: 77)
+        cluster.register(1, at: a)
+        cluster.leave(1, at: a, .connectionClosed)
+        cluster.freeze(b, for: .seconds(3))
+        cluster.run(.seconds(5))
+        #expect(Array(a.learned.keys) == [CoreCluster.identity(2)])
+    }
+
     @Test("nobody is learned for longer than a day on one sign of life, whatever timeout a peer tells")
     func endlessTimeout() throws {
         let cluster = CoreCluster(["a", "b"], mode: .replicate)
