@@ -175,6 +175,21 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         #expect(node.core.marksDigest(of: node.token()!) == source.core.marksDigest(of: source.token()!))
     }
 
+    /// The peer has restarted too, and has the dropped topics only in the copy that gives way to the registration.
+    @Test func aCopyFromAPeerThatWaitsForPiecesHasThem() throws {
+        let (source, peer, node) = (start(), CoreNode.protecting(), CoreNode.protecting())
+        peer.takeHandover(from: source)
+        node.takeHandover(from: source)
+        peer.register(reduced)
+        var image = ByteWriter()
+        peer.core.encodeImages(of: [try #require(peer.token())], withMarks: true, into: &image)
+        let copy = LearnedReplica(
+            summary: try #require(peer.summary(of: reduced)), origin: "ns-3",
+            state: .witnessed(until: node.now + .seconds(120)))
+        #expect(node.learn([copy], images: image.array()) == [.learned])
+        expectSameRoutes(node, peer)
+    }
+
     @Test func aPeerOfTheLastReleaseGetsOnlyTheRegistration() {
         let (source, node) = (start(), CoreNode.protecting())
         repeatTable(times: 4, at: source)

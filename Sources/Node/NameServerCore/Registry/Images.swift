@@ -43,7 +43,8 @@ extension BrokerRegistry {
             }
             encoder.add(topic, number: id.number, name: tables.names.topics.bytes(of: id))
         }
-        encoder.beginReplica(topics: count - deleted.count + added.count)
+        let awaited = withMarks ? awaitedTopics(of: live).prefix(max(0, ImageLimits.topics - count - added.count)) : []
+        encoder.beginReplica(topics: count - deleted.count + added.count + awaited.count)
         tables.live[live].topics.forEachInImage { id, value in
             if !deleted.contains(id) { add(id, changed[id] ?? value) }
         }
@@ -51,6 +52,29 @@ extension BrokerRegistry {
             encoder.add(mapping, number: id.number)
         }
         for (id, topic) in added { add(id, topic) }
+        for place in awaited {
+            var topic = learnedTable[place].topic
+            topic.marks = TopicMarks(ordering: topic.marks.ordering, presence: topic.marks.presence, isExtra: true)
+            encoder.add(topic, number: number(of: place.topic), name: learnedTable.topicNames.bytes(of: place.topic))
+        }
+    }
+
+    /// The topics that routes have only from the learned entry which is giving way to the replica.
+    private func awaitedTopics(of live: LiveID) -> [LearnedEntry.Place] {
+        let group = tables.live[live].key.group
+        guard !learnedTable.isEmpty, let id = learnedTable.entryGivingWay(to: tables.identity(of: live)),
+            contributor(to: shownGroup(group)) == id
+        else { return [] }
+        let registered = Set(tables.live[live].topics.ids)
+        return learnedTable[id].places.filter { place in
+            guard let topic = shownTopic(place.topic).firstHand else { return true }
+            return !registered.contains(topic) && tables.topics.entry(of: group, in: topic) == nil
+        }
+    }
+
+    /// Both tables number their names. In one run a name has one number, the first-hand one if there is any.
+    private func number(of topic: LearnedTopicID) -> UInt32 {
+        tables.names.topics.lookup(learnedTable.topicNames.bytes(of: topic))?.number ?? topic.number | 1 << 31
     }
 
     func ordering(of topic: TopicID) -> TopicMarks.Ordering {
@@ -67,8 +91,7 @@ extension BrokerRegistry {
         encoder.beginReplica(topics: places.count)
         for place in places {
             let name = learnedTable.topicNames.bytes(of: place.topic)
-            // Both tables number their names. In one run a name has one number, the first-hand one if there is any.
-            let number = tables.names.topics.lookup(name)?.number ?? place.topic.number | 1 << 31
+            let number = number(of: place.topic)
             var topic = learnedTable[place].topic
             if !withMarks { topic.marks = TopicMarks() }
             encoder.add(topic, number: number, name: name)
