@@ -57,11 +57,16 @@ struct Situation {
         // A refusal shows nothing if the port was silent while the broker registered. Then only a peer can report the kill, and
         // peers stop probing a broker that unregisters.
         let recovery = IntendedDifference.recovery.wholeNanoseconds
-        let portWorked = wire.readAt < (wire.answeredAt ?? 0) + recovery
-        // A report names the broker's last id, which this node may have missed.
+        let portWorked = max(wire.readAt, lastHeartbeat) < (wire.answeredAt ?? 0) + recovery
+        // A report names the broker's last id, which this node may have missed. It needs a peer that has had contact with the
+        // broker, and whose registration connection is not open.
         let isReported =
             cluster.options.mode >= .protect && broker.downSince == killed
             && wire.registeredID ?? broker.brokerID == broker.brokerID
+            && cluster.nodes.contains {
+                let peer = cluster.truth.wire[$0, broker]
+                return $0 !== node && (peer.registeredAt ?? peer.answeredAt) != nil && !peer.isRegistrationOpen
+            }
         // A refusal counts only once the registration connection has closed.
         let isShown = (portWorked || isReported) && !wire.isRegistrationOpen && !broker.deniesProbes
         let closed = wire.registrationClosedAt

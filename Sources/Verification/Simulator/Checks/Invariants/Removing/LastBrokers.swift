@@ -48,6 +48,10 @@ final class LastBrokers: Invariant {
         // An entry also disappears when its broker changes its id.
         for entry in before where cluster.world.time >= entry.heardAt + entry.timeout && !isListed(entry) {
             let others = before.filter { $0.broker.cluster == entry.broker.cluster }
+            // A broker that has joined the cluster since the last look was not lost with the others.
+            let listed = server.inspectTables { tables in tables.firstHandTokens.compactMap { tables.summary(of: $0) } }
+            let joined = Set(listed.map(\.identity)).subtracting(before.map(\.broker))
+            if joined.contains(where: { $0.cluster == entry.broker.cluster }) { continue }
             guard wereLost(others, with: entry, at: node, cluster),
                 removals(at: node).last(where: { $0.broker == entry.broker })?.kind == .expired,
                 // A learned broker shows that the peers still have a part of the cluster.
