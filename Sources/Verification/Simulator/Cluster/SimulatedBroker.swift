@@ -143,7 +143,7 @@ public final class SimulatedBroker: SimulatedMachine {
         var topic = SimulatedBroker.topic(name)
         topic.writeQueueNums = Int32(1 + topicNumber % 8)
         if isReadOnly { topic.perm &= ~PermissionBits.write }
-        if table.put(topic, wallTime: host.wallTime) { agent?.topicsChanged([name]) }
+        if table.put(topic, wallTime: host.wallTime) { register([name]) }
     }
 
     /// Clears or restores the write bit of all its topics and registers them, as a change of `brokerPermission` does.
@@ -154,7 +154,12 @@ public final class SimulatedBroker: SimulatedMachine {
             topic.perm = isReadOnly ? topic.perm & ~PermissionBits.write : topic.perm | PermissionBits.write
             _ = table.put(topic, wallTime: host.wallTime)
         }
-        agent?.topicsChanged(topics.all.map(\.topicName))
+        register(topics.all.map(\.topicName))
+    }
+
+    /// A paused process sends nothing, so its change goes with the next periodic registration.
+    private func register(_ changed: [String]) {
+        if host.pause != .process { agent?.topicsChanged(changed) }
     }
 
     /// Registers under another id from now on.
