@@ -38,7 +38,13 @@ final class Silences {
         }
         let all = truth.wire.received[node.index].entries.values.joined() + learned
         func heardAnywhereAt(_ entry: Heartbeats.Entry) -> Int64 { truth.wire.heartbeats[entry.sender] ?? 0 }
-        lazy var listed = all.filter { $0.isListed(at: now) }
+        // The node may have turned down a registration because a learned broker has its id.
+        lazy var listed = all.filter { entry in
+            entry.isListed(at: now)
+                && !learned.contains {
+                    ($0.broker.name, $0.broker.id) == (entry.broker.name, entry.broker.id) && $0.sender != entry.sender
+                }
+        }
         for entry in all where entry.timeout > 0 && now + Self.look >= entry.heardAt + entry.timeout {
             let latest = heardAnywhereAt(entry)
             // A pause delays the timeout, and makes the heartbeats that have waited look older to the peers.
