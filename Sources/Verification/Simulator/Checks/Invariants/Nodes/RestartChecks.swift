@@ -141,6 +141,7 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
             || brokers.contains { wasPartitioned($0, life, node) || isInTransit(queues.topic, of: $0, life, node) }
             || brokers.contains { isSilentInOutage($0, life, node) || isBackAtSomeNodes($0, life, node) }
             || brokers.contains { hasMissedRegistration(queues.topic, of: $0, life, node) || hasUnknownDeadline($0) }
+            || brokers.contains { mayHaveResumedAtTimeout($0, node) }
             || hasMissedCommand(queues, node) || mayDifferInValues(queues, brokers, parts[0], life, node)
             || parts[0]?.queueDatas.isEmpty == true && isOfSlave(queues.topic, brokers)
     }
@@ -176,6 +177,15 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         let reported = wires.filter { $0.registeredAt != nil }.map(\.heartbeatAt).max() ?? 0
         let counted = wires.map { max(reported, $0.heartbeatAt > $0.handedOverAt ?? 0 ? $0.heartbeatAt : 0) }
         return counted.contains { abs($0 - counted[0]) > Self.transit / 2 }
+    }
+
+    /// Whether a broker was handed over during its pause, and that may have ended as its timeout did. The node knows the age of
+    /// the last heartbeat only as an upper bound, so it removes the broker a moment before its peers.
+    private func mayHaveResumedAtTimeout(_ broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
+        let (paused, resumed) = (cluster.truth.pausedAt[broker.host.index], cluster.truth.resumedAt[broker.host.index])
+        guard paused < node.startedAt, node.startedAt < resumed else { return false }
+        let shortest = (broker.timeout - broker.registrationPeriod - .seconds(1)).wholeNanoseconds
+        return (shortest...broker.timeout.wholeNanoseconds).contains(resumed - paused)
     }
 
     /// Whether the topic's route has changed at a peer since the restart, and the broker's last registration has missed the node.
