@@ -302,6 +302,16 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         #expect(node.routeData("Orders")?.queueDatas.count == 1)
     }
 
+    @Test func aSlaveOfVersion4HasWhatAnOperatorHasAdded() {
+        let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
+        source.register(whole)
+        source.register(.slave(), from: 2)
+        source.unregister()
+        source.putTopic("Added", on: "broker-a")
+        node.takeHandover(from: source)
+        #expect(source.routeData("Added") != nil && node.route("Added").text == source.route("Added").text)
+    }
+
     @Test func theDigestOfTheMarksChangesWithThem() throws {
         let node = start()
         let token = try #require(node.token())

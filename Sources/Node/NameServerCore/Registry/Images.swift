@@ -117,9 +117,15 @@ extension BrokerRegistry {
         for topic in droppedTopics(of: group) { leftovers.presence[topic] = .dropped }
         let (record, contributes) = (tables.live[live].topics, tables.live[live].applied.contributes)
         if contributes, firstHand?.residueCount(of: live, tables) == 0 { return leftovers }
-        // A handover has the additions of 217 as changes of operators.
-        let added = contributes ? firstHand?.unregisteredAdditions(to: group, tables) ?? [] : []
-        for id in topics(of: group, outside: record.image == nil ? [] : record.ids).subtracting(added).sorted() {
+        let registered = record.image == nil ? [] : record.ids
+        var others = topics(of: group, outside: registered)
+        // A handover has the additions of 217 as changes of operators, but only in an image that supplies the topics.
+        if contributes {
+            others.subtract(firstHand?.unregisteredAdditions(to: group, tables) ?? [])
+        } else {
+            others.formUnion(tables.groups[group].addedTopics.subtracting(registered))
+        }
+        for id in others.sorted() {
             if let topic = extraTopic(id, of: group) { leftovers.extra.append((id, topic)) }
         }
         return leftovers
