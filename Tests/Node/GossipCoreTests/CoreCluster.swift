@@ -75,11 +75,11 @@ final class CoreCluster {
     /// The broker registers with a node.
     func register(
         _ broker: Int, at node: CoreNode, content: UInt64 = 1, counter: Int64 = 1, timeout: Duration = .seconds(120),
-        as identity: ReplicaIdentity? = nil, stateVersion: Int64 = 0
+        as identity: ReplicaIdentity? = nil, stateVersion: Int64 = 0, timestamp: Int64 = 1
     ) {
         let summary = RegistrationSummary(
             identity: identity ?? Self.identity(broker), timeoutMillis: timeout.wholeMilliseconds,
-            version: RegistrationVersion(stateVersion: stateVersion, timestamp: 1, counter: counter),
+            version: RegistrationVersion(stateVersion: stateVersion, timestamp: timestamp, counter: counter),
             registrationHash: content,
             topicCount: 1)
         let at = clock(node)

@@ -56,6 +56,22 @@ struct GossipReplacementTests {
         #expect(a.core.counters.learned == 0 && a.tables.rows[1] != nil)
     }
 
+    /// Node c has the newer registration first-hand, and node a has learned it.
+    @Test("an older DataVersion that a peer receives later counts only after the broker's timeout")
+    func delayed() {
+        let (cluster, a, b, c) = start(.replicate, at: "c")
+        for _ in 0..<3 {
+            cluster.run(.seconds(30))
+            cluster.register(1, at: b, content: 2, counter: 4, timestamp: 0)
+        }
+        cluster.run(.seconds(25))
+        #expect(c.learned.isEmpty && a.learned[master]?.summary.registrationHash == 1)
+        cluster.run(.seconds(10))
+        cluster.register(1, at: b, content: 2, counter: 4, timestamp: 0)
+        cluster.run(.seconds(10))
+        #expect([a, c].map { $0.learned[master]?.summary.registrationHash } == [2, 2])
+    }
+
     @Test("a heartbeat while the image is being fetched keeps the first-hand entry")
     func rechecked() {
         let (cluster, a, b, _) = start(.protect, at: "ab")

@@ -21,15 +21,29 @@ struct Rival {
         _ settings: GossipSettings
     ) -> Bool {
         let new = remote.summary
-        guard let hearing else { return learned.isEarlier(replica, than: new, received: received, reports) }
+        // A registration can wait in a connection, and arrive at a peer after its successor has arrived elsewhere. A restart can also
+        // set a DataVersion back, so that one counts again when Apache's rule would have dropped this entry.
+        let delay =
+            new.identity == summary.identity && new.version.precedes(summary.version) ? summary.grantedTimeout : .zero
+        guard let hearing else {
+            return learned.isEarlier(replica, than: new, received: received, delay: delay, reports)
+        }
         // A registration from before an election can wait in a connection, and arrive at a peer much later.
         guard new.version.stateVersion >= summary.version.stateVersion, !new.isSameState(as: summary) else {
             return false
         }
         // One registration reaches the nodes at different times, and its images differ once a topic has left one of them.
         let mayBeSame = new.identity == summary.identity && new.version == summary.version
-        let bound = hearing.registeredAt + (mayBeSame ? settings.persistence : .zero)
+        let bound = hearing.registeredAt + (mayBeSame ? settings.persistence : delay)
         return reports.peers.indices.count { reports.receipt(of: remote, at: $0)?.earliest ?? .never > bound }
             >= reports.witnesses
+    }
+}
+
+extension RegistrationVersion {
+    /// Whether both its counter and its timestamp are lower in the same term. A wiped store lowers only the counter, and a step of the
+    /// broker's clock only the timestamp.
+    fileprivate func precedes(_ other: RegistrationVersion) -> Bool {
+        stateVersion == other.stateVersion && timestamp < other.timestamp && counter ?? .max < other.counter ?? .min
     }
 }
