@@ -62,6 +62,15 @@ import Testing
         }
     }
 
+    /// The permissions that a peer serves for a slave may be those of a master that has left.
+    @Test func aSlaveIsFetchedAsItIsRegistered() {
+        node.learn(Self.readOnly.with { $0.id = 1 })
+        var fetched = Hearsay(id: 1).registration(at: node.now)
+        fetched.replica.isAsRegistered = true
+        #expect(node.learn(fetched) == .learned)
+        #expect(node.core.learned(fetched.summary.identity)?.summary == fetched.summary)
+    }
+
     @Test func routesAreCachedUntilALearnedBrokerChanges() {
         node.learn()
         #expect([permission(), permission()] == [6, 6] && node.core.counters.cachedRoutes == 1)

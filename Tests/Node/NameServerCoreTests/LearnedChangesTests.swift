@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import Remoting
 import TestTraits
 import Testing
@@ -14,6 +15,22 @@ import Testing
         let node = CoreNode.tracking()
         #expect(node.learn(Hearsay().with { $0.topics[0] = Hearsay.topic("A", queues, queues, perm: 4) }) == .learned)
         node.register()
+        #expect(node.routeData("A")?.queueDatas.map(\.perm) == [expected])
+    }
+
+    /// A learned entry has replaced the first-hand one, whose connection closes before or after that, or stays open.
+    @Test(arguments: [(false, false, 4), (true, false, 6), (false, true, 6)] as [(Bool, Bool, Int32)])
+    func aRegistrationAfterACloseEndsAWipe(closesBefore: Bool, closesAfter: Bool, expected: Int32) throws {
+        let node = CoreNode.protecting()
+        node.register(Registration().with { $0.version.counter = 0 }, from: 1)
+        let port = ProbeTarget(Address(host: "10.0.0.1", port: 10_911))
+        node.detect(.broker(.firstHand(try #require(node.token())), .connected(port)))
+        if closesBefore { node.close(1) }
+        #expect(node.learn(Hearsay().with { $0.laterThan = [$0.identity] }) == .learned)
+        _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
+        if closesAfter { node.close(1) }
+        #expect(node.routeData("A")?.queueDatas.map(\.perm) == [4])
+        node.register(from: 2)
         #expect(node.routeData("A")?.queueDatas.map(\.perm) == [expected])
     }
 

@@ -238,6 +238,18 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         expectSameRoutes(node, source)
     }
 
+    /// The source does not know yet that the master has dropped Solo.
+    @Test func theyKeepTheMastersQueuesIfTheSlaveRegistersBeforeIt() {
+        let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
+        let slave = whole.with { ($0.id, $0.address, $0.actingMaster) = ("1", "10.0.0.2:10911", "false") }
+        source.register(whole.with { $0.topics[1].perm = 4 })
+        for node in [source, node] { node.register(slave, from: 2) }
+        node.takeHandover(from: source)
+        for node in [source, node] { node.register(reduced) }
+        #expect(node.writers("Solo") == "a")
+        expectSameRoutes(node, source)
+    }
+
     @Test(arguments: [false, true]) func theyStayWithALearnedOldSlaveWhenTheMasterLeaves(masterRegisters: Bool) {
         let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
         let master = whole.with { $0.actingMaster = nil }

@@ -109,11 +109,16 @@ extension BrokerRegistry {
         {
             return apply(order.change, to: id)
         }
-        editOrder(of: identity.name) { $0.learned[identity] = nil }
+        endOrder(ofLearned: identity)
         guard new.isWiped, tables.orders[identity.name]?.grants != true else { return }
         var order = tables.orders[identity.name] ?? PermissionOrder(grants: false)
         order.learned[identity] = version
         tables.setOrder(order, of: identity.name)
+    }
+
+    /// Ends the order for a learned replica. A registration after a closed connection does that, as for a first-hand one.
+    mutating func endOrder(ofLearned broker: ReplicaIdentity) {
+        editOrder(of: broker.name) { $0.learned[broker] = nil }
     }
 
     mutating func suspendOrder(ofLapsed broker: ReplicaIdentity) {

@@ -125,7 +125,7 @@ struct LearnedTable: ~Copyable {
     private(set) var groups: ContiguousArray<LearnedGroup> = []
     /// How many learned replicas registered under each cluster name.
     private(set) var clusters: [String: Int] = [:]
-    /// The registration connections of the entries that have replaced a first-hand one.
+    /// The registration connections of the entries that have replaced a first-hand one; 0 once closed, as there.
     private(set) var connections: [LearnedID: UInt64] = [:]
     private var byAddress: [String: [LearnedID]] = [:]
     private(set) var topicCount = 0

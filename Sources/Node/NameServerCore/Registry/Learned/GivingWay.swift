@@ -26,6 +26,7 @@ extension BrokerRegistry {
                 continue
             }
             if learned.isGivingWay { continue }
+            if learnedTable.connections[id] == 0 { endOrder(ofLearned: replica) }
             unwatch(id, arrival, &directives)
             beginGivingWay(id, arrival)
             report(.heardFirstHand, of: learned.replica, arrival, &directives)
@@ -154,8 +155,8 @@ extension BrokerRegistry {
         return first?.brokerID == 0 ? nil : first?.replica
     }
 
-    /// Gives the first-hand group the learned entry's topics that it lacks, and those that its master no longer has. A slave
-    /// may have registered the latter here, but without their marks, and without what an operator has changed.
+    /// Gives the first-hand group the learned entry's topics that it lacks, and those that its master has not registered here. A
+    /// slave may have registered the latter, but with its own queues, and without marks or what an operator has changed.
     mutating func keepTopics(of id: LearnedID, in group: GroupID) {
         let entry = learnedTable[id]
         let master = tables.groups[group].slot(0).flatMap { tables.live(of: $0, in: group) }
@@ -164,8 +165,9 @@ extension BrokerRegistry {
         var named: Set<TopicID>?
         for place in entry.places {
             let (queue, name) = (learnedTable[place], learnedTable.topicNames.bytes(of: place.topic))
-            if let topic = tables.names.topics.lookup(name), tables.topics.entry(of: group, in: topic) != nil {
-                guard queue.topic.marks.presence != .assumed else { continue }
+            if let topic = tables.names.topics.lookup(name), let known = tables.topics.entry(of: group, in: topic) {
+                let differsAtMaster = entry.identity.id == 0 && master != nil && known.settings != queue.settings
+                guard differsAtMaster || queue.topic.marks.presence != .assumed else { continue }
                 if named == nil { named = Set(master.map { tables.live[$0].topics.ids } ?? []) }
                 if named?.contains(topic) == true { continue }
             }

@@ -53,10 +53,11 @@ extension BrokerRegistry {
         }
     }
 
-    /// The topics of a learned entry that may contain permissions which an operator set at a peer. These last until the next
+    /// The topics of a learned master that may contain permissions which an operator set at a peer. These last until the next
     /// DataVersion, so they must survive when the same registration is fetched without them.
     func handedOverPermissions(of new: RegistrationSummary) -> [String: ImageTopic] {
-        guard let id = learnedTable.entry(of: new.identity), !learnedTable[id].replica.isAsRegistered,
+        guard new.identity.id == 0, let id = learnedTable.entry(of: new.identity),
+            !learnedTable[id].replica.isAsRegistered,
             learnedTable[id].replica.summary.version == new.version
         else { return [:] }
         var topics: [String: ImageTopic] = [:]
