@@ -59,19 +59,26 @@ struct Situation {
         let recovery = IntendedDifference.recovery.wholeNanoseconds
         let portWorked = max(wire.readAt, lastHeartbeat) < (wire.answeredAt ?? 0) + recovery
         // A report names the broker's last id, which this node may have missed. It needs a peer that has had contact with the
-        // broker, and whose registration connection is not open.
+        // broker, and whose registration connection is not open. It is sent once, so a node that is away then misses it.
         let isReported =
             cluster.options.mode >= .protect && broker.downSince == killed
             && wire.registeredID ?? broker.brokerID == broker.brokerID
             && cluster.nodes.contains {
                 let peer = cluster.truth.wire[$0, broker]
                 return $0 !== node && (peer.registeredAt ?? peer.answeredAt) != nil && !peer.isRegistrationOpen
+                    && (wire.refusalReportedAt ?? 0 > killed || hasReached($0, since: killed))
             }
         // A refusal counts only once the registration connection has closed.
         let isShown = (portWorked || isReported) && !wire.isRegistrationOpen && !broker.deniesProbes
         let closed = wire.registrationClosedAt
         return canProbe && isShown && !looksLikeFirewall
             ? max(killed, dropped, closed, max(reaches, wire.copiedAt ?? node.startedAt) + recovery) : nil
+    }
+
+    /// Whether the node and this peer have run and have reached each other since a time.
+    private func hasReached(_ peer: SimulatedNode, since time: Int64) -> Bool {
+        cluster.world.soundSince(node.host, peer.host) ?? now <= time
+            && [node, peer].allSatisfy { $0.runs && max($0.startedAt, cluster.truth.resumedAt[$0.host.index]) <= time }
     }
 
     /// Whether the node has read the same as behind a firewall that rejects the broker's whole cluster: no close before the

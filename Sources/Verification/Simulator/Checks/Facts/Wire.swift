@@ -54,6 +54,8 @@ final class Wire {
     private(set) var received: [Heartbeats]
     /// By broker: when a registration connection that was not idle for the whole timeout last closed, at any node.
     private(set) var closedEarlyAt: [Int: Int64] = [:]
+    /// By broker: the last heartbeat that ended a silence at all nodes less than a second before the timeout.
+    private(set) var returnedAtTimeout: [Int: Int64] = [:]
     /// By `KeyedHash.replica`: the brokers whose ports have refused or closed the probe of a node without a registration connection.
     private var refusing: [UInt64: Int] = [:]
     private static let heartbeatCodes = [
@@ -156,9 +158,11 @@ final class Wire {
             if Self.heartbeatCodes.contains(header.code), let name = header.string("brokerName"),
                 let address = header.string("brokerAddr")
             {
-                heartbeats[Self.sender(name, address)] = time
+                let silence = time - (heartbeats.updateValue(time, forKey: Self.sender(name, address)) ?? time)
                 if let broker = brokers[String(address.prefix { $0 != ":" })] {
                     contacts[node.index][broker, default: Contact()].heartbeatAt = time
+                    let left = cluster.allBrokers[broker].timeout.wholeNanoseconds - silence
+                    if (0..<1_000_000_000).contains(left) { returnedAtTimeout[broker] = time }
                 }
                 received[node.index].read(header, on: stream, usualTimeout: cluster.options.timeout)
             }

@@ -141,7 +141,7 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
             || brokers.contains { wasPartitioned($0, life, node) || isInTransit(queues.topic, of: $0, life, node) }
             || brokers.contains { isSilentInOutage($0, life, node) || isBackAtSomeNodes($0, life, node) }
             || brokers.contains { hasMissedRegistration(queues.topic, of: $0, life, node) || hasUnknownDeadline($0) }
-            || brokers.contains { mayHaveResumedAtTimeout($0, node) }
+            || brokers.contains { hasReturnedAtTimeout($0, queues, node) }
             || hasMissedCommand(queues, node) || mayDifferInValues(queues, brokers, parts[0], life, node)
             || parts[0]?.queueDatas.isEmpty == true && isOfSlave(queues.topic, brokers)
     }
@@ -165,27 +165,46 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
             || brokers.contains { isUnprobedCopy($0) || hasEndedCommand(queues, $0, node) }
     }
 
-    /// Whether a broker has fallen silent, and a node without its registration lacks its period or its last light heartbeat.
+    /// Whether a broker has fallen silent, and a node lacks its period or its last light heartbeat.
     private func hasUnknownDeadline(_ broker: SimulatedBroker) -> Bool {
         let wires = cluster.nodes.map { cluster.truth.wire[$0, broker] }
-        guard !broker.isUp || broker.host.pause != nil, wires.contains(where: { $0.registeredAt == nil }) else {
-            return false
-        }
+        guard !broker.isUp || broker.host.pause != nil else { return false }
         // Only a broker with ACL is not probed until its heartbeat is overdue.
-        if broker.deniesProbes, broker.registrationPeriod > cluster.options.heartbeat { return true }
+        if broker.deniesProbes, cluster.nodes.contains(where: { lacksPeriod(of: broker, $0) }) { return true }
+        guard wires.contains(where: { $0.registeredAt == nil }) else { return false }
         // A node reports only the heartbeats of its first-hand brokers.
         let reported = wires.filter { $0.registeredAt != nil }.map(\.heartbeatAt).max() ?? 0
         let counted = wires.map { max(reported, $0.heartbeatAt > $0.handedOverAt ?? 0 ? $0.heartbeatAt : 0) }
         return counted.contains { abs($0 - counted[0]) > Self.transit / 2 }
     }
 
-    /// Whether a broker was handed over during its pause, and that may have ended as its timeout did. The node knows the age of
-    /// the last heartbeat only as an upper bound, so it removes the broker a moment before its peers.
-    private func mayHaveResumedAtTimeout(_ broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
-        let (paused, resumed) = (cluster.truth.pausedAt[broker.host.index], cluster.truth.resumedAt[broker.host.index])
-        guard paused < node.startedAt, node.startedAt < resumed else { return false }
-        let shortest = (broker.timeout - broker.registrationPeriod - .seconds(1)).wholeNanoseconds
-        return (shortest...broker.timeout.wholeNanoseconds).contains(resumed - paused)
+    /// A node assumes the usual period for a learned broker. For a first-hand one it begins with a quarter of the timeout, and each
+    /// heartbeat removes a quarter of the error.
+    private func lacksPeriod(of broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
+        let wire = cluster.truth.wire[node, broker]
+        guard wire.registeredAt != nil else { return broker.registrationPeriod > cluster.options.heartbeat }
+        let period = cluster.options.pace(of: broker.index).heartbeat.wholeNanoseconds
+        let gaps = max(0, wire.heartbeatAt - node.startedAt) / period
+        let error = (0..<gaps).reduce(abs(period - broker.timeout.wholeNanoseconds / 4)) { error, _ in error * 3 / 4 }
+        return error > Self.transit / 2
+    }
+
+    /// Whether a handed-over broker has returned just before its timeout, and its registration does not determine these queues. The
+    /// node knows the age of the last heartbeat only as an upper bound, so it removes the broker a moment before its peers.
+    private func hasReturnedAtTimeout(_ broker: SimulatedBroker, _ queues: Queues, _ node: SimulatedNode) -> Bool {
+        guard let handedOver = cluster.truth.wire[node, broker].handedOverAt,
+            cluster.truth.wire.returnedAtTimeout[broker.index] ?? 0 > handedOver
+        else { return false }
+        return broker.topics[queues.topic] == nil || hasPermissionCommand(for: queues.group)
+    }
+
+    private func hasPermissionCommand(for group: String) -> Bool {
+        cluster.administrator.deeds.contains {
+            switch $0.command {
+            case .wipeWritePermission(group), .addWritePermission(group): true
+            default: false
+            }
+        }
     }
 
     /// Whether the topic's route has changed at a peer since the restart, and the broker's last registration has missed the node.
@@ -218,13 +237,9 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
 
     /// Whether request 217 has changed these queues, or their permission was set and the broker has changed since the restart.
     private func hasEndedCommand(_ queues: Queues, _ broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
-        cluster.administrator.deeds.contains {
-            switch $0.command {
-            case .wipeWritePermission(queues.group), .addWritePermission(queues.group):
-                broker.topicsChangedAt > node.startedAt
-            case .registerTopic(queues.topic, queues.group, _): true
-            default: false
-            }
+        if hasPermissionCommand(for: queues.group), broker.topicsChangedAt > node.startedAt { return true }
+        return cluster.administrator.deeds.contains {
+            if case .registerTopic(queues.topic, queues.group, _) = $0.command { true } else { false }
         }
     }
 
