@@ -250,9 +250,11 @@ package struct HearsayRules {
             && hearsay.allows(permission: queues.perm, of: topic, by: name)
     }
 
-    /// Whether a copy may have left this mapping in the group. A registration of the topic without one does not remove it.
+    /// Whether a copy may have left this mapping in the group. Neither a registration without one nor a deletion of the topic
+    /// removes it (protocol.md 2.5 and request 216).
     func allows(leftover mapping: TopicQueueMappingInfo, of topic: String, by name: String) -> Bool {
-        hearsay.mappings[name]?[topic]?.contains(mapping) == true && copiedTopics(of: name).contains(topic)
+        guard let copiedAt, hearsay.mappings[name]?[topic]?.contains(mapping) == true else { return false }
+        return hearsay.topics(of: name, until: copiedAt).contains(topic)
     }
 
     /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, after a close, after a

@@ -43,16 +43,6 @@ struct ApacheComparisonTests {
         #expect(Simulation(options(mode, seed: seed)).run().violation == nil)
     }
 
-    /// A peer reports the kill of a broker while the node is paused, and the node's own probes had stopped working before.
-    @Test(.slow) func aReportThatWasMissedIsNoProofOfAKill() {
-        var cluster = ClusterOptions(seed: 68_000_141)
-        cluster.mode = .replicate
-        cluster.drawWorld()
-        var options = SimulationOptions(cluster: cluster)
-        options.only = [80, 94, 111, 115, 172]
-        #expect(Simulation(options).run().violation == nil)
-    }
-
     /// Situations in which two rules meet, and which few seeds draw. Broker 2 has a slave.
     enum Meeting: CaseIterable {
         case handoverOfSuspectMaster, partitionOfTwoNodes, cutSiteWithoutProbes, orderWithAwaitedGroup

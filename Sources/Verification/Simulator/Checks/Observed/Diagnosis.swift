@@ -77,8 +77,9 @@ struct Diagnosis {
         // The node may have missed an election, so this is the master that it knows.
         let excluded = node.excludedAddresses[broker.replica.name] ?? []
         let known = facts.group.first { $0.roles.contains { $0.id == 0 && excluded.contains($0.address) } }
-        master.broker = known ?? master.broker
-        return (known != nil ? [.unreachable] : hasMaster ? [] : [.operatorCommand, .missedChange], master)
+        guard let known else { return (hasMaster ? [] : [.operatorCommand, .missedChange], master) }
+        master.broker = known
+        return ([.unreachable] + (facts.history.answersClients(known) ? [] : failure(master).rows), master)
     }
 
     /// Nil if the node refuses only because it lacks the topic.

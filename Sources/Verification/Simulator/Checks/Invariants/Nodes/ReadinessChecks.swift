@@ -207,7 +207,11 @@ final class WarmUpChecks: GossipChecks, Invariant {
                     && (master.startedAt..<max(master.startedAt, node.startedAt)).contains(view.lastHeartbeat)
                     && watch.time - view.lastHeartbeat < master.timeout.wholeNanoseconds * 3 / 4
             }
-            if isListed, !server.inspectTables({ $0.hasMaster(master.replica.name) }) {
+            // A firewall that rejects the probes of a learned broker looks like its kill.
+            let mayBeRejected =
+                cluster.truth.wire[node, master].handedOverAt != nil
+                && cluster.world.soundSince(node.host, master.host) ?? .max > node.startedAt
+            if isListed, !mayBeRejected, !server.inspectTables({ $0.hasMaster(master.replica.name) }) {
                 return
                     "\(node.host.name) is ready with a slave of \(master.replica.name), but without the master that its peers list"
             }
