@@ -65,7 +65,7 @@ package enum BrokerEvent: Sendable {
     case connected(ProbeTarget?)
     /// It is to be probed at this target from now on: it is learned, or its DNS name has been resolved.
     case target(ProbeTarget?)
-    /// It is learned, and its port has answered another node or an earlier entry.
+    /// It is or was learned, and its port has answered another node or an earlier entry.
     case portWitnessed
     /// It is learned, and its witnessed port has not answered this node since then; `.never` if it never has.
     case portSilent(since: Instant)

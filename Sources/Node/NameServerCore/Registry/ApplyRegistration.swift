@@ -82,6 +82,7 @@ extension BrokerRegistry {
         let request = registration.request
         let names = registration.names
         if standing.holder != names.address { willTakePlace(request.identity) }
+        let hasAnswered = standing.live == nil && hasAnsweredAsLearned(request.identity)
         let change = takeSlot(for: registration, &directives)
         var difference = RegistrationDifference(registration, change, standing.live, tables)
         let (slot, former) = (registration.slot, change.formerSlot)
@@ -107,6 +108,7 @@ extension BrokerRegistry {
             ? .broker(.firstHand(live), .registered(timeout: timeout, overdueAfter: tolerance))
             : .heartbeat(.firstHand(live), overdueAfter: tolerance)
         detect(heartbeat, registration.arrival, &directives)
+        if hasAnswered { detect(.broker(.firstHand(live), .portWitnessed), registration.arrival, &directives) }
         if registration.arrival.connection != formerConnection { reportConnection(of: live, &directives) }
         contested.claim(
             request.identity, from: former?.address == names.address ? nil : former, names.group, registration.arrival,

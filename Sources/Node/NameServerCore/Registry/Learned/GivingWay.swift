@@ -34,6 +34,12 @@ extension BrokerRegistry {
         return change
     }
 
+    /// Whether the replica is learned, and its port answers this node's probes. That still holds for its first-hand entry.
+    func hasAnsweredAsLearned(_ replica: ReplicaIdentity) -> Bool {
+        !learnedTable.isEmpty
+            && learnedTable.entry(of: replica).flatMap { detector.report(.learned($0)) }?.probe == .probed
+    }
+
     /// The entry of a replica that has registered here before its handover has arrived, if a copy can add to it.
     func earlyEntry(of replica: ReplicaIdentity) -> LiveID? {
         guard let live = token(of: replica), tables.isInPlace(live), learnedTable.entries(excludedBy: replica).isEmpty
