@@ -3,13 +3,13 @@ import Simulator
 import TestTraits
 import Testing
 
-/// Runs of `hearsay simulate --seed N --mode MODE` that show a situation which few seeds draw. Each stops soon after it.
+/// Runs of `hearsay simulate --seed N --mode MODE` that show a situation which few seeds draw.
 struct RareSeedTests {
     @Test(
         .slow,
         arguments: [
             // A handed-over broker returns a moment before its timeout.
-            (65_000_079, .protect, 1_200),
+            (65_000_079, .protect, nil),
             // A wiped master is learned, reboots and registers.
             (67_000_149, .protect, 1_060),
             // A peer reports a kill while the node is paused.
@@ -17,7 +17,7 @@ struct RareSeedTests {
             // An old registration reaches a peer after a newer one has reached this node.
             (69_000_065, .protect, 560),
             // A broker with ACL loses power before a restarted node has measured its period.
-            (69_000_228, .protect, 990),
+            (69_000_228, .protect, 990), (74_000_061, .replicate, 840),
             // A slave registers at a restarted node before its master, which has just dropped a topic.
             (69_000_232, .protect, 680),
             // A slave is handed over with the permissions of a former master.
@@ -28,13 +28,19 @@ struct RareSeedTests {
             (71_000_189, .protect, 340),
             // A firewall rejects the probes of a handed-over master.
             (71_000_213, .protect, 120),
-        ] as [(UInt64, GossipMode, Int)])
-    func holds(seed: UInt64, mode: GossipMode, stop: Int) {
+            // A master is killed just after a change of its permission, and its slave is only learned.
+            (73_000_094, .protect, 920),
+            // A learned broker registers, and loses power before it has answered the next probe.
+            (74_000_176, .replicate, 1_120),
+            // A master and its slave start together, and the nodes receive their registrations in different orders.
+            (73_000_261, .protect, nil),
+        ] as [(UInt64, GossipMode, Int?)])
+    func holds(seed: UInt64, mode: GossipMode, stop: Int?) {
         var cluster = ClusterOptions(seed: seed)
         cluster.mode = mode
         cluster.drawWorld()
         var options = SimulationOptions(cluster: cluster)
-        options.stopAt = .seconds(stop)
+        options.stopAt = stop.map { .seconds($0) }
         #expect(Simulation(options).run().violation == nil)
     }
 }

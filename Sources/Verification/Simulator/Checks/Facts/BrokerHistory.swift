@@ -64,10 +64,13 @@ final class BrokerHistory {
         broker.isUp && broker.host.pause == nil && cluster.world.isSound(broker.host, cluster.administrator.host)
     }
 
-    /// Whether the broker is a slave that has missed its stopped master's last change of the topic. A real one copies every 10 s.
+    /// Whether the broker is a slave that lacks a topic which its master created just before it stopped. A real one copies every 10 s.
     func hasMissed(_ topic: String, _ broker: SimulatedBroker) -> Bool {
-        guard broker.topics[topic] == nil, let stop = master(of: broker).downSince else { return false }
-        return stop - changedAt(topic, at: broker) < Duration.seconds(10).wholeNanoseconds
+        guard has(topic, broker), broker.topics[topic] == nil, let stop = master(of: broker).downSince else {
+            return false
+        }
+        let copiedAt = stop - Duration.seconds(10).wholeNanoseconds
+        return groups[broker.replica.name]?.changes[topic]?.last { $0.time <= copiedAt }?.config == nil
     }
 
     /// How many queues of the topic a client can use at the broker.

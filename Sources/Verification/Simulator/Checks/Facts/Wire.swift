@@ -22,6 +22,7 @@ final class Wire {
         var registeredAt: Int64?, registeredID: Int64?
         /// The last heartbeat of any kind in the broker's name. Request 322 is one, whoever sends it.
         var heartbeatAt: Int64 = 0
+        var heartbeatCount = 0
         fileprivate weak var registration: SimulatedStream?
         /// The last registration that followed a closed connection, and the last bytes before that close.
         var reconnection: (at: Int64, after: Int64)?
@@ -161,6 +162,7 @@ final class Wire {
                 let silence = time - (heartbeats.updateValue(time, forKey: Self.sender(name, address)) ?? time)
                 if let broker = brokers[String(address.prefix { $0 != ":" })] {
                     contacts[node.index][broker, default: Contact()].heartbeatAt = time
+                    contacts[node.index][broker]?.heartbeatCount += 1
                     let left = cluster.allBrokers[broker].timeout.wholeNanoseconds - silence
                     if (0..<1_000_000_000).contains(left) { returnedAtTimeout[broker] = time }
                 }

@@ -143,7 +143,8 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
             || brokers.contains { hasMissedRegistration(queues.topic, of: $0, life, node) || hasUnknownDeadline($0) }
             || brokers.contains { hasReturnedAtTimeout($0, queues, node) }
             || hasMissedCommand(queues, node) || mayDifferInValues(queues, brokers, parts[0], life, node)
-            || parts[0]?.queueDatas.isEmpty == true && isOfSlave(queues.topic, brokers)
+            || isOfSlave(queues.topic, brokers)
+                && (parts[0]?.queueDatas.isEmpty == true || wasSlaveFirstAtPeer(brokers, life, node))
     }
 
     /// Whether the node has the peers' addresses and queues, and may have other numbers or another permission for them.
@@ -178,15 +179,14 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
         return counted.contains { abs($0 - counted[0]) > Self.transit / 2 }
     }
 
-    /// A node assumes the usual period for a learned broker. For a first-hand one it begins with a quarter of the timeout, and each
-    /// heartbeat removes a quarter of the error.
+    /// A node assumes the usual period for a learned broker. For a first-hand one it begins with a quarter of the timeout, while its
+    /// peers may have measured up to half. Each heartbeat removes a quarter of that difference.
     private func lacksPeriod(of broker: SimulatedBroker, _ node: SimulatedNode) -> Bool {
         let wire = cluster.truth.wire[node, broker]
         guard wire.registeredAt != nil else { return broker.registrationPeriod > cluster.options.heartbeat }
-        let period = cluster.options.pace(of: broker.index).heartbeat.wholeNanoseconds
-        let gaps = max(0, wire.heartbeatAt - node.startedAt) / period
-        let error = (0..<gaps).reduce(abs(period - broker.timeout.wholeNanoseconds / 4)) { error, _ in error * 3 / 4 }
-        return error > Self.transit / 2
+        var difference = broker.timeout.wholeNanoseconds / 4
+        for _ in 1..<min(max(1, wire.heartbeatCount), 20) { difference = difference * 3 / 4 }
+        return difference > Self.transit / 2
     }
 
     /// Whether a handed-over broker has returned just before its timeout, and its registration does not determine these queues. The
@@ -246,6 +246,17 @@ final class RestartChangesNoRoute: GossipCheck, Invariant {
     /// Whether a slave can have brought the topic, by registering before its master.
     private func isOfSlave(_ topic: String, _ brokers: [SimulatedBroker]) -> Bool {
         brokers.contains { $0.brokerID != 0 && ($0.topics[topic] != nil || $0.dropped[topic] != nil) }
+    }
+
+    /// Whether a group has returned since the restart, with its slave first at a peer and with its master first at the node.
+    private func wasSlaveFirstAtPeer(_ brokers: [SimulatedBroker], _ life: Life, _ node: SimulatedNode) -> Bool {
+        func first(at other: SimulatedNode) -> (id: Int64, time: Int64)? {
+            brokers.map { ($0.brokerID, cluster.truth.views[other.index][$0.index].addedByShadowAt) }.min {
+                $0.1 < $1.1
+            }
+        }
+        return first(at: node)?.id == 0
+            && life.peers.compactMap(first).contains { $0.id != 0 && $0.time > node.startedAt }
     }
 
     private func isSound(_ first: Host, _ second: Host, since time: Int64) -> Bool {
