@@ -26,7 +26,11 @@ import Testing
         let port = ProbeTarget(Address(host: "10.0.0.1", port: 10_911))
         node.detect(.broker(.firstHand(try #require(node.token())), .connected(port)))
         if closesBefore { node.close(1) }
-        #expect(node.learn(Hearsay().with { $0.laterThan = [$0.identity] }) == .learned)
+        var later = Hearsay().with { $0.laterThan = [$0.identity] }.registration(at: node.now)
+        later.replica.isAsRegistered = true
+        #expect(node.learn(later) == .learned)
+        let learned = node.core.brokerID(of: later.summary.identity)
+        node.detect(.broker(try #require(learned), .target(port)))
         _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
         if closesAfter { node.close(1) }
         #expect(node.routeData("A")?.queueDatas.map(\.perm) == [4])

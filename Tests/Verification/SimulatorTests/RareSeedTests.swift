@@ -1,40 +1,41 @@
-import GossipCore
+import Basics
 import Simulator
 import TestTraits
 import Testing
 
 /// Runs of `hearsay simulate --seed N --mode MODE` that show a situation which few seeds draw.
 struct RareSeedTests {
-    @Test(
-        .slow,
-        arguments: [
-            // A handed-over broker returns a moment before its timeout.
-            (65_000_079, .protect, nil),
-            // A wiped master is learned, reboots and registers.
-            (67_000_149, .protect, 1_060),
-            // A peer reports a kill while the node is paused.
-            (68_000_141, .replicate, 990),
-            // An old registration reaches a peer after a newer one has reached this node.
-            (69_000_065, .protect, 560),
-            // A broker with ACL loses power before a restarted node has measured its period.
-            (69_000_228, .protect, 990), (74_000_061, .replicate, 840),
-            // A slave registers at a restarted node before its master, which has just dropped a topic.
-            (69_000_232, .protect, 680),
-            // A slave is handed over with the permissions of a former master.
-            (70_000_079, .replicate, 1_070),
-            // A handed-over mapping outlasts the deletion of its topic.
-            (71_000_088, .protect, 970),
-            // A slave acts for a killed master that was handed over as silent.
-            (71_000_189, .protect, 340),
-            // A firewall rejects the probes of a handed-over master.
-            (71_000_213, .protect, 120),
-            // A master is killed just after a change of its permission, and its slave is only learned.
-            (73_000_094, .protect, 920),
-            // A learned broker registers, and loses power before it has answered the next probe.
-            (74_000_176, .replicate, 1_120),
-            // A master and its slave start together, and the nodes receive their registrations in different orders.
-            (73_000_261, .protect, nil),
-        ] as [(UInt64, GossipMode, Int?)])
+    /// The seed, the mode, and when the run stops, in seconds.
+    static let runs: [(UInt64, GossipMode, Int?)] = [
+        // A handed-over broker returns a moment before its timeout.
+        (65_000_079, .protect, nil),
+        // A wiped master is learned, reboots and registers.
+        (67_000_149, .protect, 1_060),
+        // A peer reports a kill while the node is paused.
+        (68_000_141, .replicate, 990),
+        // An old registration reaches a peer after a newer one has reached this node.
+        (69_000_065, .protect, 560),
+        // A broker with ACL loses power before a restarted node has measured its period.
+        (69_000_228, .protect, 990), (74_000_061, .replicate, 840),
+        // A slave registers at a restarted node before its master, which has just dropped a topic.
+        (69_000_232, .protect, 680),
+        // A slave is handed over with the permissions of a former master.
+        (70_000_079, .replicate, 1_070),
+        // A handed-over mapping outlasts the deletion of its topic.
+        (71_000_088, .protect, 970),
+        // A slave acts for a killed master that was handed over as silent.
+        (71_000_189, .protect, 340),
+        // A firewall rejects the probes of a handed-over master.
+        (71_000_213, .protect, 120),
+        // A master is killed just after a change of its permission, and its slave is only learned.
+        (73_000_094, .protect, 920),
+        // A learned broker registers, and loses power before it has answered the next probe.
+        (74_000_176, .replicate, 1_120),
+        // A master and its slave start together, and the nodes receive their registrations in different orders.
+        (73_000_261, .protect, nil),
+    ]
+
+    @Test(.slow, arguments: runs)
     func holds(seed: UInt64, mode: GossipMode, stop: Int?) {
         var cluster = ClusterOptions(seed: seed)
         cluster.mode = mode
