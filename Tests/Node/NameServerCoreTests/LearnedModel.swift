@@ -17,6 +17,8 @@ struct LearnedModel {
     var entries: [ReplicaIdentity: Entry] = [:]
     /// Replicas that registered since, while some of their topics are still to come.
     var givingWay: [ReplicaIdentity: Hearsay] = [:]
+    /// By group: the topics that its first-hand master has registered.
+    private var named: [String: Set<String>] = [:]
 
     // MARK: Writing
 
@@ -68,6 +70,10 @@ struct LearnedModel {
     /// An accepted registration, which `model` has taken in.
     mutating func giveWay(to registration: Registration, beside model: inout ReferenceModel, formerly: ReferenceModel) {
         let identity = registration.identity
+        if identity.id == 0 {
+            if formerly.addresses(identity.name)[0] != identity.address { named[identity.name] = [] }
+            named[identity.name, default: []].formUnion(registration.topics.map(\.topicName))
+        }
         if let former = supplier(of: identity.name, formerly),
             supplier(of: identity.name, model)?.identity != former.identity
         {
@@ -129,7 +135,10 @@ struct LearnedModel {
     private func keepTopics(of replica: Hearsay, in model: inout ReferenceModel) {
         guard let group = model.groups[replica.name] else { return }
         let isReadOnly = replica.id != 0 && replica.actingMaster == true || group.actsAsMaster && group.slots[0] == nil
-        for (name, topic) in replica.topics where model.topics[name]?[replica.name] == nil {
+        // A learned master that has registered here keeps its queues in place of a slave's, until it registers that topic.
+        let outranks = replica.id == 0 && group.slots[0]?.address == replica.address
+        for (name, topic) in replica.topics
+        where model.topics[name]?[replica.name] == nil || outranks && named[replica.name]?.contains(name) != true {
             model.topics[name, default: [:]][replica.name] = QueueData(
                 brokerName: replica.name, readQueueNums: topic.readQueues, writeQueueNums: topic.writeQueues,
                 perm: isReadOnly ? topic.permission & ~2 : topic.permission, topicSysFlag: topic.systemFlag)
