@@ -98,6 +98,26 @@ enum WrittenRuns {
         run.at(260, .kill(.node(0), restartAfter: second))
     }
 
+    /// Node 1 has only learned broker 1, which drops a topic.
+    static func learnedBrokerDropsTopic(_ run: Simulation) {
+        run.at(0, .partition(.broker(0), .node(0), for: 600 * second))
+        run.at(91, .dropTopic(broker: 0))
+    }
+
+    /// Broker 1 is killed after node 1 has learned it in a handover, and before it has registered there.
+    static func learnedBrokerIsKilled(_ run: Simulation) {
+        run.when(node: 0, hears: 0, after: 70) { heard in
+            run.at(heard + 1, .restart(node: 0, after: second))
+            run.at(heard + 15, .kill(.broker(0), restartAfter: nil))
+        }
+    }
+
+    /// An operator wipes the write permission of broker 1 at all nodes, and later node 1 restarts.
+    static func restartAfterWipe(_ run: Simulation) {
+        run.at(60, .command(.wipeWritePermission(broker: "broker-1"), nodes: 7))
+        nodeRestarts(run)
+    }
+
     /// Node 1 loses power and is back at once, again and again, while frames of its former life are on their way.
     static func twoLives(_ run: Simulation) {
         run.at(60, .frames(from: 0, to: 1, drop: 0, double: 1_000, delay: 0, for: 400 * second))
