@@ -59,10 +59,10 @@ struct BenchTables: FirstHandTables, HandoverTables {
     func administrationDigest(hash: KeyedHash) -> UInt64 { 0 }
     func marksDigest(of replica: ReplicaToken) -> UInt64 { 0 }
     func hasPlace(for candidate: LearnedReplica) -> Bool { true }
-    func encodeImages(of replicas: [ReplicaToken], withMarks: Bool, into output: inout ByteWriter) {
+    func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         for replica in replicas { output.append(bigEndian: summary(of: replica)?.registrationHash ?? 0) }
     }
-    func served(from number: UInt64, withMarks: Bool) -> ServedRegistration? {
+    func served(from number: UInt64) -> ServedRegistration? {
         guard number < UInt64(rows.count) else { return nil }
         return rows[Int(number)...].firstIndex { $0 != nil }.flatMap { broker in
             rows[broker].map {
@@ -72,8 +72,8 @@ struct BenchTables: FirstHandTables, HandoverTables {
             }
         }
     }
-    func encodeServedImages(of numbers: [UInt64], withMarks: Bool, into output: inout ByteWriter) {
-        encodeImages(of: numbers.map { ReplicaToken(number: UInt32($0)) }, withMarks: withMarks, into: &output)
+    func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
+        encodeImages(of: numbers.map { ReplicaToken(number: UInt32($0)) }, into: &output)
     }
 
     private func lastBeat(_ broker: Int, _ phase: Int64, before instant: Instant) -> Instant {

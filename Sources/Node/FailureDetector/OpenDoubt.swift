@@ -6,7 +6,7 @@ struct OpenDoubt {
     enum Phase {
         /// The broker has until the deadline to give a sign. An earlier confirmation holds meanwhile.
         case pending(deadline: Instant, confirmedAt: Instant?)
-        /// Its process seems to have ended, but Apache's rule still lists the broker.
+        /// The verdict was `unreachable`.
         case confirmed(at: Instant)
         /// No sign came, but a connection to the broker is still open.
         case survived
@@ -15,7 +15,7 @@ struct OpenDoubt {
     enum Verdict {
         /// Its process seems to have ended, and Apache's rule does not list it.
         case dead
-        /// Its process seems to have ended, and Apache's rule lists it.
+        /// Its process seems to have ended, and Apache's rule lists it, or a peer may have its registration connection.
         case unreachable
         /// Nothing shows that its process has ended. If it is paused for long, its silence makes it unreachable.
         case survives
@@ -32,7 +32,8 @@ struct OpenDoubt {
     /// Whether a probe of this node was refused meanwhile, and whether one was refused or closed.
     private(set) var isRefusedHere = false
     private var isRejectedHere = false
-    private var peerRefusals = 0
+    /// The peers that have reported a refusal meanwhile, and those that have reported any doubt. Neither has a registration connection.
+    private var refusedPeers: Set<Int> = [], disconnectedPeers: Set<Int> = []
     /// Whether the registration connection closed, and `survivedClose` is still to be reported.
     private(set) var isUnreportedClose = false
 
@@ -55,16 +56,17 @@ struct OpenDoubt {
 
     // MARK: Events
 
-    mutating func raise(_ kind: Doubt, isOwn: Bool, _ step: Step) {
+    mutating func raise(_ kind: Doubt, byPeer peer: Int?, _ step: Step) {
         assert(kind != .unresolved, "an unresolved doubt is no evidence")
         latest = step.now
         if deadline == nil {
             restartWait(step)
             (isRefusedHere, isRejectedHere) = (false, false)
         }
+        if let peer { disconnectedPeers.insert(peer) }
         guard kind == .refused else { return }
         isRefusedAtAnyNode = true
-        if isOwn { isRefusedHere = true } else { peerRefusals += 1 }
+        if let peer { refusedPeers.insert(peer) } else { isRefusedHere = true }
     }
 
     mutating func noteUnreportedClose() { isUnreportedClose = true }
@@ -86,7 +88,7 @@ struct OpenDoubt {
 
     mutating func judged(_ result: Phase, at now: Instant) {
         assert(deadline ?? .distantFuture <= now, "a doubt is judged once, at its deadline")
-        (phase, peerRefusals) = (result, 0)
+        (phase, refusedPeers) = (result, [])
         (isRefusedHere, isRejectedHere, isUnreportedClose) = (false, false, false)
     }
 
@@ -101,14 +103,16 @@ struct OpenDoubt {
         // A peer's close alone shows nothing while this node's own connection is open.
         if observed.isConnected, !isRefusedAtAnyNode { return .survives }
         if processExists(observed, step) { return .survives }
-        return observed.connection.isListedByApache(at: step.now) ? .unreachable : .dead
+        // A firewall may reject the probes of a learned broker while it is still connected to a peer.
+        let mayBeConnected = observed.isLearned && disconnectedPeers.count < step.connectedPeers
+        return mayBeConnected || observed.connection.isListedByApache(at: step.now) ? .unreachable : .dead
     }
 
     /// Whether the port has refused this node, or is not probed here, and has refused every connected peer. Only `protect` counts
     /// the peers.
     private func isRefusedEverywhere(_ port: ListenPort, _ step: Step) -> Bool {
         let cannotAnswerHere = isRefusedHere || !port.isUsable
-        return cannotAnswerHere && peerRefusals >= (step.policy == .protect ? step.connectedPeers : 0)
+        return cannotAnswerHere && refusedPeers.count >= (step.policy == .protect ? step.connectedPeers : 0)
     }
 
     /// Whether the host's refusals arrive, but no close of the registration connection. Then a firewall sends them.

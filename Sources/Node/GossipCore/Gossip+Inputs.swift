@@ -39,6 +39,7 @@ extension Gossip {
         if hearing.isDisplaced { return }
         own.set(replica, summary, replicaHash: hash)
         witnesses.registered(hash, at: hearing.registeredAt)
+        consultations.registered(hash)
     }
 
     private func removed(_ old: FirstHandSet.Replica, _ cause: FirstHandRemoval, now: Instant) {

@@ -44,4 +44,6 @@ package enum GossipLimits {
     package static let stalls = 16
     /// The longest timeout of a broker. A longer one that a peer reports is cut to this.
     static let longestTimeout: Duration = .seconds(86_400)
+    /// For how long a refusal is sent again to peers that reconnect: longer than the timeout of any usual broker.
+    static let refusalReports = Duration.seconds(600)
 }

@@ -14,8 +14,8 @@ package enum PeerEvidence: Hashable, Sendable {
     case heartbeat(Instant?)
     /// The last heartbeat or answer at one peer, and the last answer at the listen port if that peer probes it.
     case sign(Instant, portAnswer: Instant?)
-    /// A peer has this doubt now.
-    case doubt(Doubt)
+    /// The peer with this number has this doubt now.
+    case doubt(Doubt, peer: Int = 0)
 }
 
 /// What is silent about an unreachable broker. The names are values in JSON.

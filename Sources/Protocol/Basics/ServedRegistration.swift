@@ -1,6 +1,6 @@
 /// A replica that a node serves, heard or learned, as it is handed to a node that starts.
 package struct ServedRegistration: Hashable, Sendable {
-    /// Its place among all that are served: first those heard, by their tokens, then those learned.
+    /// The number of its entry in the tables.
     package var number: UInt64
     /// Of one that the node hears itself; nil for a learned one.
     package var token: ReplicaToken?

@@ -3,7 +3,7 @@ import FailureDetector
 
 /// A detector with one broker under test, one connected peer, and other hosts that cannot be probed and never expire.
 final class Bench {
-    static let id = BrokerID.firstHand(ReplicaToken(number: 0))
+    static let id = BrokerID.of(ReplicaToken(number: 0))
     static let overdue: Int64 = 37_500_000_000
 
     var detector: FailureDetector
@@ -36,9 +36,15 @@ final class Bench {
     }
 
     func add(_ number: UInt32, host: String, timeout: Duration = .seconds(120), port: UInt16? = 10_911) {
-        let id = BrokerID.firstHand(ReplicaToken(number: number))
+        let id = BrokerID.of(ReplicaToken(number: number))
         handle(.added(id, host: host))
         register(id, host: host, timeout: timeout, port: port)
+    }
+
+    /// Adds a learned broker whose lease does not end.
+    func learn(_ id: BrokerID, host: String = "10.0.0.9") {
+        handle(.added(id, host: host))
+        handle(.broker(id, .lease(until: .distantFuture, timeout: .zero)))
     }
 
     /// The broker registers over a new connection.

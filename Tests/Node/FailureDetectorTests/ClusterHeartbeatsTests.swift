@@ -4,7 +4,7 @@ import Testing
 
 /// The brokers of a cluster whose heartbeats stopped together leave together.
 @Suite struct ClusterHeartbeatsTests {
-    private static func id(_ index: Int) -> BrokerID { .firstHand(ReplicaToken(number: UInt32(index))) }
+    private static func id(_ index: Int) -> BrokerID { .of(ReplicaToken(number: UInt32(index))) }
 
     /// Three brokers register once, at these seconds. Returns the seconds at which they leave.
     private func departures(

@@ -54,7 +54,7 @@ import Testing
         bench.answer()
         for number: UInt32 in 0...2 {
             bench.wait(.seconds(8))
-            bench.handle(.heartbeat(.firstHand(ReplicaToken(number: number)), overdueAfter: Bench.overdue))
+            bench.handle(.heartbeat(.of(ReplicaToken(number: number)), overdueAfter: Bench.overdue))
         }
         bench.wait(.seconds(60))
         #expect(bench.detector.isOutage && bench.detector.counters.exclusions == 0)

@@ -4,14 +4,14 @@ import Testing
 
 /// A broker that a peer has handed over as silent, and what a node reports of a silence for its own handovers.
 @Suite struct HandedOverSilenceTests {
-    private static let learned = BrokerID.learned(ReplicaToken(number: 0))
+    private static let learned = BrokerID.of(ReplicaToken(number: 99))
 
     /// The bench's own broker is not probed.
     private func bench(silentFor seconds: Int, drain: Duration? = nil, isProbed: Bool = true) -> Bench {
         var timeouts = DetectorTimeouts()
         (timeouts.drainsUnlisted, timeouts.drain) = (true, drain)
         let bench = Bench(FailureDetector(policy: .protect, timeouts: timeouts), peers: 1, port: nil)
-        bench.handle(.added(Self.learned, host: "10.0.0.9"))
+        bench.learn(Self.learned)
         bench.handle(.broker(Self.learned, .silentAtPeer(since: bench.now + .seconds(-seconds))))
         let target = ProbeTarget(Address(host: "10.0.0.9", port: 10_911))
         bench.handle(.broker(Self.learned, .target(isProbed ? target : nil)))
@@ -69,7 +69,7 @@ import Testing
         let bench = bench(silentFor: silence)
         bench.handle(.handoverEnded)
         for number: UInt32 in 1...3 { bench.add(number, host: "silent-\(number)") }
-        bench.answer { !$0.isLearned }
+        bench.answer { $0 != Self.learned }
         bench.wait(.seconds(40))
         #expect(bench.detector.isOutage && bench.detector.excluded == (isRestored ? [] : [Self.learned]))
     }
@@ -79,6 +79,8 @@ import Testing
         var effects: [DetectorEffect] = []
         let now = Instant.zero + .seconds(100)
         detector.handle(.added(Self.learned, host: "10.0.0.9"), now: now, effects: &effects)
+        detector.handle(
+            .broker(Self.learned, .lease(until: .distantFuture, timeout: .zero)), now: now, effects: &effects)
         detector.handle(.broker(Self.learned, .silentAtPeer(since: now + .seconds(-40))), now: now, effects: &effects)
         let wasOutage = detector.isOutage
         detector.handle(.handoverEnded, now: now, effects: &effects)
@@ -103,6 +105,19 @@ import Testing
         #expect(bench.detector.silentSince(Bench.id) == since)
         bench.answer()
         bench.pause(.seconds(60))
+        #expect(bench.detector.silentSince(Bench.id) == nil)
+    }
+
+    /// This node is cut off from the port, so it cannot judge the broker once that peer is gone. The receiver of a copy can.
+    @Test func aSilenceIsHandedOnAfterTheLastPeerThatProbedIsGone() {
+        let bench = Bench(.protect)
+        bench.answer()
+        bench.wait(.seconds(20))
+        let since = bench.now
+        bench.send(.peer(.sign(since, portAnswer: since)))
+        bench.wait(.seconds(60))
+        #expect(bench.state == .alive && bench.detector.silentSince(Bench.id) == since)
+        bench.heartbeat()
         #expect(bench.detector.silentSince(Bench.id) == nil)
     }
 }

@@ -8,7 +8,7 @@ import Testing
     private func ends(ofLeases leases: [Int], policy: DetectorPolicy = .protect) -> [Int] {
         var detector = FailureDetector(policy: policy)
         var effects: [DetectorEffect] = []
-        let ids = leases.indices.map { BrokerID.learned(ReplicaToken(number: UInt32($0))) }
+        let ids = leases.indices.map { BrokerID.of(ReplicaToken(number: UInt32($0))) }
         let start = Instant.zero + .seconds(1_000)
         for (id, lease) in zip(ids, leases) {
             detector.handle(.added(id, host: "\(id.number)"), now: start, effects: &effects)

@@ -37,7 +37,7 @@ import Testing
     @Test(arguments: [false, true]) func aRemovalBeginsAnOutageUnlessItsHostReturnsAtOnce(returns: Bool) {
         let bench = bench(hosts: "abcd")
         bench.wait(.seconds(40)) { bench.answer { $0.entry.number >= 2 } }
-        bench.handle(.removed(.firstHand(ReplicaToken(number: 3))))
+        bench.handle(.removed(.of(ReplicaToken(number: 3))))
         if returns { bench.add(4, host: "d") }
         bench.wait(.zero)
         #expect(bench.detector.isOutage == !returns && bench.detector.counters.returns == (returns ? 0 : 2))

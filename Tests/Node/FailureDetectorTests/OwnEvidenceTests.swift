@@ -4,7 +4,7 @@ import Testing
 
 /// Brokers that only the peers reach: producers also need this node's own evidence, and a witnessed port's silence counts.
 @Suite struct OwnEvidenceTests {
-    private static let learned = BrokerID.learned(ReplicaToken(number: 0))
+    private static let learned = BrokerID.of(ReplicaToken(number: 99))
     private static let target = ProbeTarget(Address(host: "10.0.0.9", port: 10_911))
 
     private func bench(drainsUnlisted: Bool = true, answers: Bool = true) -> Bench {
@@ -24,7 +24,7 @@ import Testing
     }
 
     private func learn(_ bench: Bench, target: ProbeTarget? = target, isAdded: Bool = false) {
-        bench.handle(.added(Self.learned, host: "10.0.0.9"))
+        bench.learn(Self.learned)
         bench.handle(.broker(Self.learned, .portWitnessed))
         if isAdded { bench.handle(.broker(Self.learned, .portSilent(since: .never))) }
         bench.handle(.broker(Self.learned, .target(target)))
@@ -109,7 +109,7 @@ import Testing
 
     @Test func anUnprobedBrokerFromAHandoverIsWritableUntilItIsOverdue() {
         let bench = bench()
-        bench.handle(.added(Self.learned, host: "10.0.0.9"))
+        bench.learn(Self.learned)
         bench.handle(.broker(Self.learned, .handedOver(overdueAt: bench.now + .seconds(37.5))))
         bench.handle(.broker(Self.learned, .target(nil)))
         bench.wait(.milliseconds(37_499))

@@ -67,8 +67,8 @@ import Testing
 
     /// A peer gives no probe target if its probes are off, and the broker may register only a minute later.
     @Test func aPortThatThisNodeDoesNotProbeHasNotFailed() {
-        let (bench, learned) = (Bench(.protect), BrokerID.learned(ReplicaToken(number: 0)))
-        bench.handle(.added(learned, host: "10.0.0.9"))
+        let (bench, learned) = (Bench(.protect), BrokerID.of(ReplicaToken(number: 99)))
+        bench.learn(learned)
         bench.handle(.broker(learned, .target(nil)))
         bench.handle(.broker(learned, .portExpected))
         bench.wait(.seconds(100)) {

@@ -56,4 +56,18 @@ import Testing
         cluster.run(.milliseconds(10))
         #expect(cluster.nodes.map(\.evidence.count) == [2_499, 2_499])
     }
+
+    @Test(arguments: [false, true]) func aRefusalIsSentAgainOnANewLink(hasReturned: Bool) {
+        let cluster = cluster()
+        let (a, b) = (cluster["a"], cluster["b"])
+        cluster.cut = ["a>b", "b>a"]
+        cluster.run(.seconds(15))
+        consult(cluster, .refused)
+        cluster.leave(1, at: a, .connectionClosed)
+        if hasReturned { cluster.register(1, at: a) }
+        cluster.run(.seconds(5))
+        cluster.cut = []
+        cluster.run(.seconds(15))
+        #expect(b.evidence.map(\.evidence).contains(.doubt(.refused)) == !hasReturned)
+    }
 }

@@ -140,4 +140,14 @@ struct GossipHandoverTests {
         restart("c", in: cluster)
         #expect(cluster["c"].learned.count == 3)
     }
+
+    /// Without a wipe, one of several peers with equal tables is enough.
+    @Test(arguments: [false, true]) func aWipeMakesEveryReadyPeerASource(isWiped: Bool) {
+        let cluster = settled(["a", "b", "c", "d", "e"], brokers: 2)
+        for node in cluster.nodes where isWiped { cluster.wipe(1, at: node) }
+        let requests = GossipMessage.Kind.handoverRequest.rawValue
+        let before = cluster.framesByKind[requests] ?? 0
+        restart("a", in: cluster)
+        #expect(cluster.framesByKind[requests, default: 0] - before == (isWiped ? 4 : 1))
+    }
 }

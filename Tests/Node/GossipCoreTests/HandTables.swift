@@ -28,7 +28,7 @@ struct HandTables: RehashableTables {
     var imageBytes = 8
     var learned: [ReplicaIdentity: LearnedReplica] = [:]
 
-    func encodeImages(of replicas: [ReplicaToken], withMarks: Bool, into output: inout ByteWriter) {
+    func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         for replica in replicas { encodeImage(of: rows[replica.number]?.summary, into: &output) }
     }
     /// By token.
@@ -67,6 +67,7 @@ struct HandTables: RehashableTables {
             var served = ServedRegistration(
                 number: UInt64(number), token: ReplicaToken(number: number), summary: row.summary,
                 imageBytes: imageBytes)
+            served.isWiped = wiped[row.summary.identity.name] != nil
             served.silentSince = row.hearing.isSuspect ? row.hearing.lastSign : nil
             return served
         }
@@ -77,8 +78,8 @@ struct HandTables: RehashableTables {
                     number: 1 << 32 + UInt64(index), summary: learned.summary, imageBytes: imageBytes)
             }
     }
-    func served(from number: UInt64, withMarks: Bool) -> ServedRegistration? { served.first { $0.number >= number } }
-    func encodeServedImages(of numbers: [UInt64], withMarks: Bool, into output: inout ByteWriter) {
+    func served(from number: UInt64) -> ServedRegistration? { served.first { $0.number >= number } }
+    func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
         let served = served
         for number in numbers { encodeImage(of: served.first { $0.number == number }?.summary, into: &output) }
     }

@@ -20,7 +20,6 @@ import Testing
             _ = $0.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
         },
         .init(what: "216", isUndone: true) { _ = $0.call(RequestCode.deleteTopicInNameServer, ["topic": "A"]) },
-        .init(what: "217 on a new topic", isUndone: false) { $0.putTopic("N", on: "broker-a") },
         .init(what: "217 on a known topic", isUndone: false) { $0.putTopic("A", on: "broker-a") },
     ]
 

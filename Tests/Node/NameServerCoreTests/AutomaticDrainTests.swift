@@ -92,7 +92,7 @@ import Testing
         #expect(writable("both") == "b")
     }
 
-    @Test func aLearnedMasterIsDrainedWhereTheMessageTypeIsKnown() throws {
+    @Test func aLearnedMasterIsDrainedToo() throws {
         let learned = ["c", "d"].map { letter in
             Hearsay().with {
                 ($0.name, $0.address) = ("broker-\(letter)", "host-\(letter):10911")
@@ -101,7 +101,7 @@ import Testing
         }
         for broker in learned { #expect(node.learn(broker) == .learned) }
         try silence(learned[0].identity)
-        #expect(writable("both") == "abd" && writable("learned") == "cd")
+        #expect(writable("both") == "abd" && writable("learned") == "d")
     }
 
     /// The node hands its brokers to a second one, which hands them to a third.

@@ -8,7 +8,7 @@ import Testing
 
 /// What the tables make of the failure detector's verdicts. `FailureDetectorTests` has the rules.
 @Suite struct DetectionTests {
-    private static let id = BrokerID.firstHand(ReplicaToken(number: 0))
+    private static let id = BrokerID.of(ReplicaToken(number: 0))
 
     /// One broker, which the node would probe, and one peer.
     private func node() -> CoreNode {

@@ -17,7 +17,7 @@ import Testing
     /// The node keeps the broker, because it has a port to probe.
     private func resetConnection(at node: CoreNode, hasLightHeartbeat: Bool) {
         node.detect(
-            .broker(.firstHand(node.token()!), .connected(ProbeTarget(Address(host: "10.0.0.1", port: 10_911)))))
+            .broker(.of(node.token()!), .connected(ProbeTarget(Address(host: "10.0.0.1", port: 10_911)))))
         node.close(1)
         if hasLightHeartbeat {
             _ = node.call(
@@ -30,7 +30,7 @@ import Testing
         let node = CoreNode(tracking: Hearsay.key, detector: detector)
         node.register(Self.elected, from: 1)
         let port = ProbeTarget(Address(host: "10.0.0.1", port: 10_911))
-        node.detect(.broker(.firstHand(node.token(of: Self.elected)!), .connected(port)))
+        node.detect(.broker(.of(node.token(of: Self.elected)!), .connected(port)))
         node.pass(.seconds(1))
         _ = node.takeDirectives()
         node.register(Self.former, from: 2)
@@ -119,7 +119,7 @@ import Testing
 
     /// The answer counts only if the node has asked.
     private func answerProbe(at node: CoreNode) {
-        let id = BrokerID.firstHand(node.token(of: Self.elected)!)
+        let id = BrokerID.of(node.token(of: Self.elected)!)
         for case .probePort(.dial(let probe, _)) in node.directives where probe.broker == id {
             node.detect(.broker(id, .probeOpened(serial: probe.serial)))
             node.detect(.broker(id, .probeAnswered(serial: probe.serial, isAccessDenied: false)))
@@ -154,7 +154,7 @@ import Testing
     @Test(arguments: Obstacle.allCases) func itDoesNotGetItBack(_ obstacle: Obstacle) throws {
         let policy: DetectorPolicy = obstacle == .stockRemoval ? .apache : .protect
         let node = displaced(FailureDetector(policy: policy))
-        let id = BrokerID.firstHand(try #require(node.token(of: Self.elected)))
+        let id = BrokerID.of(try #require(node.token(of: Self.elected)))
         var slave = Self.former.with { $0.id = "1" }
         answerProbe(at: node)
         switch obstacle {

@@ -156,8 +156,8 @@ extension CoreNode {
         detect(.broker(id, .peer(.sign(lastSign(of: id) + .nanoseconds(1), portAnswer: nil))))
     }
 
-    func exclude(_ registration: Registration) { exclude(.firstHand(token(of: registration)!)) }
-    func include(_ registration: Registration) { include(.firstHand(token(of: registration)!)) }
+    func exclude(_ registration: Registration) { exclude(.of(token(of: registration)!)) }
+    func include(_ registration: Registration) { include(.of(token(of: registration)!)) }
 
     private func lastSign(of id: BrokerID) -> Instant { core.detector.report(id)!.lastSign }
 }

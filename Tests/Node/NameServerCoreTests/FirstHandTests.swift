@@ -113,7 +113,6 @@ import Testing
         for token in [ReplicaToken(number: 1), ReplicaToken(number: .max)] {
             #expect(node.core.hearing(of: token) == nil)
             #expect(node.core.summary(of: token) == nil)
-            #expect(node.core.registry.imageSize(of: token) == 0)
         }
         #expect(node.token() == Self.token)
         for other in [
@@ -153,7 +152,7 @@ import Testing
         node.core.encodeImages(of: tokens, into: &output)
         let images = try RegistrationImages.decode(output.array(), replicas: 3)
         #expect((0..<3).map { images.topicCount(of: $0) } == [2, 3, 0])
-        #expect(output.count <= tokens.reduce(0) { $0 + node.core.registry.imageSize(of: $1) })
+        #expect(output.count <= tokens.reduce(1) { $0 + node.imageBytes(of: $1) })
         for (index, token) in node.core.firstHandTokens.enumerated() {
             let summary = try #require(node.summary(token))
             #expect(
@@ -173,7 +172,7 @@ import Testing
                 })
             var output = ByteWriter()
             node.core.encodeImages(of: [Self.token], into: &output)
-            let size = node.core.registry.imageSize(of: Self.token)
+            let size = node.imageBytes(of: Self.token)
             #expect((output.count...output.count + 12).contains(size), "\(queues)")
         }
     }

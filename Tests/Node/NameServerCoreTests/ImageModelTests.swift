@@ -257,14 +257,18 @@ private struct ImageRun {
             disagreement += "no entry of \(image.identity.label)\n"
             return
         }
+        var served = ByteWriter()
+        node.core.encodeServedImages(of: [UInt64(token.number)], into: &served)
+        if served.count > node.imageBytes(of: token) { disagreement += "the image is larger than announced\n" }
         var output = ByteWriter()
         node.core.encodeImages(of: [token], into: &output)
-        if output.count > node.core.registry.imageSize(of: token) {
-            disagreement += "the image is larger than announced\n"
-        }
         var topics: [String: ImageTopic] = [:]
         if let decoded = try? RegistrationImages.decode(output.array(), replicas: 1) {
-            decoded.forEachTopic(of: 0) { topics[String(decoding: $0, as: UTF8.self)] = $1 }
+            decoded.forEachTopic(of: 0) { name, topic in
+                var value = topic
+                value.marks = TopicMarks()
+                if !topic.marks.isExtra { topics[String(decoding: name, as: UTF8.self)] = value }
+            }
         }
         if topics != image.topics { disagreement += "\(image.identity.label): \(topics)\nexpected \(image.topics)\n" }
         let held = model.topics.filter { $0.value[image.identity.name] != nil }.keys

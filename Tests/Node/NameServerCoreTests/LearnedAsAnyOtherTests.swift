@@ -1,6 +1,5 @@
 import Basics
 import FailureDetector
-import Foundation
 import Remoting
 import Testing
 
@@ -21,7 +20,7 @@ import Testing
         for event in [
             BrokerEvent.connected(target), .probeOpened(serial: 1), .probeAnswered(serial: 1, isAccessDenied: false),
         ] {
-            node.detect(.broker(.firstHand(try #require(node.token())), event))
+            node.detect(.broker(.of(try #require(node.token())), event))
         }
         var later = Self.readOnly.registration(at: node.now)
         #expect(node.learn(later) == .isFirstHand && permission() == 6)
@@ -34,13 +33,15 @@ import Testing
         #expect(node.token() == nil && node.notifications.isEmpty && node.closed.isEmpty)
         #expect(node.directives.contains { if case .learned(_, _, target) = $0 { true } else { false } })
         node.close(1)
-        #expect(node.group()[0] == nil, "the learned entry has kept the connection")
+        let found = node.core.brokerID(of: later.summary.identity)
+        let id = try #require(found)
+        #expect(node.core.detector.report(id)?.state == .inDoubt, "the learned entry has kept the connection")
     }
 
     @Test func aLearnedMasterOutranksAFirstHandSlave() {
         node.learn(Self.readOnly)
         node.register(Registration.slave(acting: "false"), from: 2)
-        #expect(permission() == 4 && permission("B") == 4)
+        #expect(permission() == 4 && permission("B") == nil)
     }
 
     /// After a kill, a broker can register another permission under a DataVersion that it has used before.
@@ -53,7 +54,9 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func aHandedOverPermissionLastsUntilTheNextDataVersion(isNext: Bool) {
-        node.learn(Self.readOnly)
+        var handed = Self.readOnly.registration(at: node.now)
+        (handed.replica.isFromHandover, handed.replica.isWiped) = (true, true)
+        #expect(node.learn(handed) == .learned)
         var fetched = Hearsay(stateVersion: isNext ? 1 : 0).registration(at: node.now)
         fetched.replica.isAsRegistered = true
         for _ in 0..<2 {
@@ -78,15 +81,6 @@ import Testing
         #expect(permission() == 4)
         node.register(Registration.slave(), from: 2)
         #expect(node.routeData("A")?.brokerDatas.first?.brokerAddrs.count == 2)
-    }
-
-    @Test func onlyTheRegistryNamesTheLearnedTable() throws {
-        let root = URL(filePath: #filePath).appending(path: "../../../../Sources/Node/NameServerCore").standardized
-        let users = try FileManager.default.subpathsOfDirectory(atPath: root.path).filter { path in
-            try path.hasSuffix(".swift")
-                && String(contentsOf: root.appending(path: path), encoding: .utf8).contains("learnedTable")
-        }
-        #expect(Set(users.map { $0.prefix { $0 != "/" } }) == ["Registry"], "\(users)")
     }
 
     @Test(arguments: [false, true]) func aLearnedBrokerThatDisappearsIsLost(unregisters: Bool) {

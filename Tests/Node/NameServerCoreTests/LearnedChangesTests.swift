@@ -9,22 +9,13 @@ import Testing
 /// One node receives a broker's registrations and another learns them from it. Operators send their requests to both, as
 /// mqadmin does. After every change both nodes answer alike, and so does a third one that has just been filled by either.
 @Suite struct LearnedChangesTests {
-    /// Other queues come from a 217 at the peer, and not from a change of the permission.
-    @Test(arguments: [(8, 4), (7, 6)] as [(Int32, Int32)])
-    func aPermissionIsInheritedOnlyWithTheSameQueues(queues: Int32, expected: Int32) {
-        let node = CoreNode.tracking()
-        #expect(node.learn(Hearsay().with { $0.topics[0] = Hearsay.topic("A", queues, queues, perm: 4) }) == .learned)
-        node.register()
-        #expect(node.routeData("A")?.queueDatas.map(\.perm) == [expected])
-    }
-
     /// A learned entry has replaced the first-hand one, whose connection closes before or after that, or stays open.
     @Test(arguments: [(false, false, 4), (true, false, 6), (false, true, 6)] as [(Bool, Bool, Int32)])
     func aRegistrationAfterACloseEndsAWipe(closesBefore: Bool, closesAfter: Bool, expected: Int32) throws {
         let node = CoreNode.protecting()
         node.register(Registration().with { $0.version.counter = 0 }, from: 1)
         let port = ProbeTarget(Address(host: "10.0.0.1", port: 10_911))
-        node.detect(.broker(.firstHand(try #require(node.token())), .connected(port)))
+        node.detect(.broker(.of(try #require(node.token())), .connected(port)))
         if closesBefore { node.close(1) }
         var later = Hearsay().with { $0.laterThan = [$0.identity] }.registration(at: node.now)
         later.replica.isAsRegistered = true
@@ -186,11 +177,7 @@ import Testing
 
     private func filled(by source: CoreNode) -> CoreNode {
         let node = CoreNode(tracking: source.core.registry.imageHash)
-        guard let served = source.core.served(from: 0) else { return node }
-        var images = ByteWriter()
-        source.core.encodeServedImages(of: [served.number], into: &images)
-        #expect(images.count <= served.imageBytes)
-        learn([served.summary], images.array(), at: node)
+        #expect(node.takeHandover(from: source).allSatisfy { $0 == .learned })
         return node
     }
 

@@ -40,10 +40,6 @@ import Testing
             learned: [{ Hearsay() }],
             route: "broker-a{0:1,1:2} 6/8/8"),
         Situation(
-            what: "A 4.x slave alone brings no queues",
-            learned: [{ slaveTold(1, topics: [Hearsay.topic("A")]).with { $0.actingMaster = nil } }],
-            route: nil),
-        Situation(
             what: "A learned 5.x slave that is the smallest brings its queues",
             learned: [{ slaveTold(1, topics: [Hearsay.topic("A", 3, 3)]).with { $0.actingMaster = false } }],
             route: "broker-a{1:2} 6/3/3"),
@@ -59,10 +55,10 @@ import Testing
             ],
             route: "broker-a{0:2,2:3} acting 4/3/3"),
         Situation(
-            what: "A learned smaller slave beside a first-hand one: the first-hand queues stay, the smallest acts",
+            what: "A learned smaller slave beside a first-hand one: the smallest brings the queues, and acts",
             firstHand: [{ Registration.slave(2, "10.0.0.3:10911", acting: "true") }],
             learned: [{ slaveTold(1, topics: [Hearsay.topic("A", 3, 3), Hearsay.topic("L")]) }],
-            route: "broker-a{0:2,2:3} acting 4/8/8"),
+            route: "broker-a{0:2,2:3} acting 4/3/3"),
         Situation(
             what: "A learned master takes back what its acting first-hand slave has made read-only",
             firstHand: [actingSlave],

@@ -17,8 +17,6 @@ struct Hearsay {
         ("A", ImageTopic(readQueues: 8, writeQueues: 8, permission: 6)),
         ("B", ImageTopic(readQueues: 4, writeQueues: 4, permission: 6)),
     ]
-    /// Only for the model: it has got topics from a replica of its group that has left.
-    var hasExtras = false
     var origin = "ns-2"
     var isProvisional = false
     var isFromHandover = false
@@ -99,21 +97,31 @@ extension CoreNode {
     }
 
     /// Takes over all that the source serves, as a node that starts does.
+    ///
+    /// - Parameter isFirst: false for a further source, whose images gossip gives no lease if the broker is first-hand by now.
     @discardableResult
-    func takeHandover(from source: CoreNode, withMarks: Bool = true) -> [LearnOutcome] {
+    func takeHandover(from source: CoreNode, isFirst: Bool = true) -> [LearnOutcome] {
         var (next, outcomes) = (UInt64(0), [LearnOutcome]())
-        while let served = source.core.served(from: next, withMarks: withMarks) {
+        while let served = source.core.served(from: next) {
             next = served.number + 1
             var image = ByteWriter()
-            source.core.encodeServedImages(of: [served.number], withMarks: withMarks, into: &image)
+            source.core.encodeServedImages(of: [served.number], into: &image)
             precondition(image.count <= served.imageBytes, "an image is longer than its bound")
             var replica = LearnedReplica(
                 summary: served.summary, origin: "ns-1", state: .handedOver(until: now + .seconds(120)))
             (replica.silentSince, replica.isFromHandover, replica.isWiped) = (served.silentSince, true, served.isWiped)
+            let registered = served.token.flatMap { source.core.summary(of: $0) }
+            replica.isAsRegistered = registered?.registrationHash == served.summary.registrationHash
+            if !isFirst, core.token(of: served.summary.identity) != nil {
+                replica.state = .withdrawn(hasUnregistered: false)
+            }
             outcomes += learn([replica], images: image.array())
         }
         return outcomes
     }
+
+    /// The bound that a handover announces for an image; 0 if the entry is not served.
+    func imageBytes(of token: ReplicaToken) -> Int { core.served(from: UInt64(token.number))?.imageBytes ?? 0 }
 
     func setState(_ state: LearnedState, of replica: ReplicaIdentity) {
         core.setState(state, ofLearned: replica, now: now, wallTime: wallTime, directives: &directives)

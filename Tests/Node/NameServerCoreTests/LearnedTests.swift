@@ -115,7 +115,7 @@ import Testing
             $0.summary.identity.address = String(repeating: "a", count: 1_025)
         },
         Fault(what: "a zone of 1,025 bytes", outcome: .limit) {
-            $0.summary.zone = String(repeating: "z", count: 1_025)
+            $0 = Hearsay(zone: String(repeating: "z", count: 1_025)).registration(at: .zero)
         },
     ]
 
@@ -188,7 +188,7 @@ import Testing
 
     // MARK: When it goes
 
-    @Test("A registration of the replica, or in its place, ends hearsay; a refused one does not") func givesWay() {
+    @Test("A registration of the replica, or in its place, ends the copy") func endsAtARegistration() {
         for (name, id, address) in [
             ("broker-a", "0", "10.0.0.1:10911"), ("broker-a", "0", "10.0.0.7:10911"),
             ("broker-a", "1", "10.0.0.1:10911"),
@@ -197,9 +197,6 @@ import Testing
             node.learn()
             _ = node.takeDirectives()
             let registration = Registration().with { ($0.name, $0.id, $0.address) = (name, id, address) }
-            node.register(registration.with { $0.topics = [Registration.topic("A")] })
-            #expect(node.drops.isEmpty && node.core.learnedCount == 1, "an increment brings nobody into being")
-            _ = node.takeDirectives()
             node.register(registration)
             #expect(node.drops.map(\.1) == [.heardFirstHand], "\(name) \(id) \(address)")
             #expect(node.eventKinds == [.learnedDropped, .registered])
@@ -267,12 +264,12 @@ import Testing
         _ = node.takeDirectives()
         node.setState(.withdrawn(hasUnregistered: hasUnregistered), of: Hearsay().identity)
         #expect(node.eventTexts == ["broker-a:0 at 10.0.0.1:10911, learned from ns-2, is no longer served: \(cause)"])
-        #expect(node.drops.count == 1 && node.core.registry.learnedTable.topicNames.count == 0)
+        #expect(node.drops.count == 1 && node.core.registry.tables.names.topics.count == 0)
     }
 
     // MARK: Who must not see it
 
-    @Test("No heartbeat, question or slave is told of hearsay") func staysHidden() {
+    @Test("A copy is asked for its table, and gets no notification") func staysHidden() {
         var properties = NamesrvProperties()
         properties.notifyMinBrokerIdChanged = true
         let node = CoreNode.tracking(properties: properties)
@@ -282,11 +279,8 @@ import Testing
         #expect(answer["changed"] == "true" && answer.body.isEmpty, "else the broker would not register")
         #expect(node.call(RequestCode.brokerHeartbeat, fields).code == 0)
         #expect(node.core.nextDeadline == node.now + .seconds(60), "a heartbeat is no evidence")
-        #expect(
-            node.register(Registration().with { $0.topics = [Registration.topic("A")] }).remark
-                == "register broker failed", "still the first one")
         let slave = node.register(.slave(acting: "true"), from: 2)
-        #expect(slave["masterAddr"] == nil && slave["haServerAddr"] == nil)
+        #expect(slave["masterAddr"] == "10.0.0.1:10911" && slave["haServerAddr"] == "10.0.0.1:10912")
         _ = node.register(.slave(3, "10.0.0.4:10911", acting: "true"), from: 4)
         _ = node.takeDirectives()
         _ = node.unregister("10.0.0.2:10911", id: 1, from: 2)
@@ -295,14 +289,14 @@ import Testing
         #expect(node.core.learnedCount == 1)
     }
 
-    @Test("217 for a learned broker shows until that comes, and is handed on") func topicOfLearned() throws {
+    @Test("217 for a learned broker shows until that comes, and is handed on") func topicOfLearned() {
         let node = CoreNode.tracking()
         node.learn()
-        let before = try #require(node.core.learned.first?.summary)
         node.putTopic("N", on: "broker-a")
         #expect(node.routeData("N")?.queueDatas.map(\.readQueueNums) == [3])
-        let after = try #require(node.core.learned.first?.summary)
-        #expect(after.topicCount == before.topicCount + 1 && after.registrationHash != before.registrationHash)
+        let next = CoreNode.tracking()
+        next.takeHandover(from: node)
+        #expect(next.route("N").text == node.route("N").text)
         node.putTopic("M", on: "broker-b")
         #expect(node.route("M").code == 17, "nobody knows that broker")
     }
@@ -355,7 +349,8 @@ import Testing
             member("broker-b", 0, "x", #""provisional":true,"remainingMillis":0"#),
         ].joined(separator: ",")
         #expect(status.contains(#""brokers":[],"learned":[\#(list)],"obstacles":[],"topics":{"#))
-        #expect(status.contains(#""topics":0,"clusters":0,"learned":3}"#), "the other totals are first-hand")
+        #expect(
+            status.contains(#"{"brokers":0,"groups":2,"topics":2,"clusters":1,"learned":3}"#), "brokers are first-hand")
     }
 
     @Test("500 replicas of 20 topics each come and go one by one") func scales() {
@@ -371,12 +366,10 @@ import Testing
         let all = node.core.learned.map(\.summary.identity)
         for (round, identity) in all.enumerated() where round % 2 == 0 { node.forget(identity) }
         #expect(node.core.learnedCount == 250)
-        let kept = node.core.registry.learnedTable.topics.reduce(0) { $0 + $1.count }
+        let kept = node.core.registry.knownGroups.reduce(0) { $0 + node.core.registry.tables.groups[$1].topicCount }
         #expect(kept == 250 * 20)
         for identity in all { node.forget(identity) }
-        #expect(
-            node.core.learnedCount + node.core.registry.learnedTable.topicNames.count
-                + node.core.registry.learnedTable.groupNames.count == 0)
-        #expect(node.core.registry.learnedTable.topics.allSatisfy { $0.isEmpty })
+        #expect(node.core.learnedCount + node.core.registry.tables.names.topics.count == 0)
+        #expect(node.core.inspectedNames == (0, 0, 0))
     }
 }

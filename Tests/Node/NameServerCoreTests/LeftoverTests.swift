@@ -153,8 +153,10 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
 
 /// Queues that no registration names reach a node that has restarted.
 @Suite struct LeftoverHandoverTests {
-    private func expectSameRoutes(_ node: CoreNode, _ source: CoreNode, _ comment: Comment? = nil) {
-        let topics = ["Orders", "Solo", "Carts", "Users"]
+    private func expectSameRoutes(
+        _ node: CoreNode, _ source: CoreNode, _ comment: Comment? = nil,
+        topics: [String] = ["Orders", "Solo", "Carts", "Users"]
+    ) {
         #expect(topics.map { node.route($0).text } == topics.map { source.route($0).text }, comment)
     }
 
@@ -163,38 +165,73 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         let source = start()
         repeatTable(times: rounds, at: source)
         let (node, next) = (CoreNode.protecting(), CoreNode.protecting())
+        let topics = ["Orders", "Carts", "Users"]
         if registersFirst { node.register(reduced) }
-        #expect(node.takeHandover(from: source) == [registersFirst ? .givesWay : .learned, .learned])
-        expectSameRoutes(node, source, "after the handover")
+        #expect(node.takeHandover(from: source) == [registersFirst ? .merged : .learned, .learned])
+        expectSameRoutes(node, source, "after the handover", topics: topics)
         next.takeHandover(from: node)
-        expectSameRoutes(next, source, "after a second handover")
+        expectSameRoutes(next, source, "after a second handover", topics: topics)
         for node in [source, node] { repeatTable(times: 5, at: node) }
-        expectSameRoutes(node, source, "first-hand")
+        expectSameRoutes(node, source, "first-hand", topics: topics)
         #expect(node.writers("Orders") == "aB")
         #expect(node.summary(of: reduced)?.registrationHash == source.summary(of: reduced)?.registrationHash)
-        #expect(node.core.marksDigest(of: node.token()!) == source.core.marksDigest(of: source.token()!))
     }
 
-    /// The peer has restarted too, and has the dropped topics only in the copy that gives way to the registration.
+    /// The peer has restarted too, and has the dropped topics only from its copy of the master.
     @Test func aCopyFromAPeerThatWaitsForPiecesHasThem() throws {
         let (source, peer, node) = (start(), CoreNode.protecting(), CoreNode.protecting())
         peer.takeHandover(from: source)
         node.takeHandover(from: source)
         peer.register(reduced)
-        var image = ByteWriter()
-        peer.core.encodeImages(of: [try #require(peer.token())], withMarks: true, into: &image)
-        let copy = LearnedReplica(
-            summary: try #require(peer.summary(of: reduced)), origin: "ns-3",
-            state: .witnessed(until: node.now + .seconds(120)))
-        #expect(node.learn([copy], images: image.array()) == [.learned])
+        try fetch(reduced, from: peer, at: node)
         expectSameRoutes(node, peer)
     }
 
-    @Test func aPeerOfTheLastReleaseGetsOnlyTheRegistration() {
+    /// Pieces give no proof, so the source only reports the queues.
+    @Test func theyArriveReadOnlyWithoutAProof() {
         let (source, node) = (start(), CoreNode.protecting())
+        for round in 1...3 as ClosedRange<Int64> {
+            source.register(masterA("Carts", "Users", version: 2 * round))
+            source.register(masterA("X", "Y", version: 2 * round + 1))
+        }
+        node.takeHandover(from: source)
+        #expect(["Orders", "Solo", "Carts"].map(source.writers) == ["AB", "A", "AB"])
+        #expect(["Orders", "Solo", "Carts"].map(node.writers) == ["aB", "", "AB"])
+        node.register(whole.with { $0.version.counter = 9 })
+        #expect(["Orders", "Solo", "Carts"].map(node.writers) == ["AB", "A", "AB"])
+    }
+
+    @Test(arguments: [2, 4]) func aTopicThatAllItsMastersLackIsLeftOut(rounds: Int) throws {
+        let (source, node) = (start(), CoreNode.protecting())
+        for _ in 0..<rounds {
+            source.pass(.seconds(30))
+            source.register(reduced)
+            source.register(masterB.with { ($0.topics, $0.version) = (reduced.topics, reduced.version) }, from: 9)
+            source.scan()
+        }
+        node.takeHandover(from: source)
+        #expect(source.writers("Orders") == "AB" && node.routeData("Orders") == nil)
+        #expect(node.core.inspectIsNamed(topic: "Orders") == false, "it takes no room")
+        try fetch(reduced, from: source, at: node)
+        #expect(node.routeData("Orders") == nil, "after a fetch")
+    }
+
+    /// A slave may still have the topic's messages.
+    @Test func aFetchLeavesTheStaleQueuesThatANodeHas() throws {
+        let (source, node) = (start(), CoreNode.protecting())
+        node.takeHandover(from: source)
         repeatTable(times: 4, at: source)
-        #expect(node.takeHandover(from: source, withMarks: false) == [.learned, .learned])
-        #expect(node.writers("Orders") == "B")
+        try fetch(reduced, from: source, at: node)
+        expectSameRoutes(node, source, topics: ["Orders", "Solo"])
+    }
+
+    private func fetch(_ broker: Registration, from peer: CoreNode, at node: CoreNode) throws {
+        var image = ByteWriter()
+        peer.core.encodeImages(of: [try #require(peer.token(of: broker))], into: &image)
+        let copy = LearnedReplica(
+            summary: try #require(peer.summary(of: broker)), origin: "ns-3",
+            state: .witnessed(until: node.now + .seconds(120)))
+        #expect(node.learn([copy], images: image.array()) == [.learned])
     }
 
     @Test func aPieceBeforeTheHandoverHidesNoTopic() {
@@ -234,8 +271,8 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
             node.register(slave, from: 2)
             node.register(reduced)
         }
-        #expect(node.writers("Solo") == "a")
-        expectSameRoutes(node, source)
+        #expect(node.writers("Orders") == "aB")
+        expectSameRoutes(node, source, topics: ["Orders", "Carts", "Users"])
     }
 
     /// The source does not know yet that the master has dropped Solo.

@@ -121,7 +121,7 @@ import Testing
         node.close(1)
         #expect(node.learn(Hearsay().with { $0.topics.removeFirst() }) == .learned)
         #expect(delete("B", at: node).code == ResponseCode.systemError && groups(of: "B", at: node) == ["broker-a"])
-        #expect(delete("A", at: node)["found"] == "true" && groups(of: "A", at: node) == [])
+        #expect(delete("A", at: node)["found"] == "false" && groups(of: "A", at: node) == [], "its image lacks it")
     }
 
     @Test func aTopicWhoseOtherMasterIsLostIsNotDeleted() {

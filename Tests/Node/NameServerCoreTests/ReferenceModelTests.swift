@@ -65,9 +65,9 @@ private struct RandomRun {
     mutating func act() -> String {
         // Brokers share addresses here, and each answers for itself. Only `putAsideOrBack` excludes one.
         for token in node.core.firstHandTokens {
-            node.detect(.broker(.firstHand(token), .peer(.sign(node.now + .nanoseconds(10), portAnswer: nil))))
+            node.detect(.broker(.of(token), .peer(.sign(node.now + .nanoseconds(10), portAnswer: nil))))
             // The model has the protocol's timeouts, so no broker waits for others. `ClusterHeartbeatsTests` covers that rule.
-            node.core.registry.detector.setCluster("\(token.number)", of: .firstHand(token))
+            node.core.registry.detector.setCluster("\(token.number)", of: .of(token))
         }
         model.answeredAt = node.now
         pass(.milliseconds(1 + any(120)))
@@ -171,7 +171,7 @@ private struct RandomRun {
         node.pass(time)
         for key in model.aside {
             let replica = ReplicaIdentity(cluster: key.cluster, name: key.name, id: 0, address: key.address)
-            if let token = node.core.registry.tables.live(of: replica) { node.exclude(.firstHand(token)) }
+            if let token = node.core.registry.tables.live(of: replica) { node.exclude(.of(token)) }
         }
     }
 
@@ -185,11 +185,11 @@ private struct RandomRun {
             return "a look for \(key)"
         }
         if model.aside.remove(key) != nil {
-            node.include(.firstHand(token))
+            node.include(.of(token))
             return "bringing back \(key)"
         }
         model.aside.insert(key)
-        node.exclude(.firstHand(token))
+        node.exclude(.of(token))
         return "putting aside \(key)"
     }
 

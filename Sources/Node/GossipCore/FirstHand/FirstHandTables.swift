@@ -13,10 +13,8 @@ package protocol FirstHandTables: ~Copyable {
     func lateReplicas(at now: Instant) -> [ReplicaToken]
     /// Appends the registration images of the replicas, in this order, as one run of bytes that only the tables of
     /// another node read (format: NameServerCore, `ImageCoding`).
-    ///
-    /// - Parameter withMarks: adds what the node knows of the topics besides their registration, and the group's other topics.
-    func encodeImages(of replicas: [ReplicaToken], withMarks: Bool, into output: inout ByteWriter)
-    /// Changes with the topics that the replica has left behind, and is 0 without any.
+    func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter)
+    /// Changes with the replica's stale queues, and is 0 without any. It costs nothing while they do not change.
     func marksDigest(of replica: ReplicaToken) -> UInt64
     /// Whether the entries that have the candidate's broker id or address would yield to it.
     func hasPlace(for candidate: LearnedReplica) -> Bool

@@ -1,5 +1,7 @@
 // Carries the failure detector's evidence between nodes, and decides nothing. Doubts are sent at once. Answers to probes are
 // requested, as heartbeats are (rule R2), and only for the brokers that the detector asks about.
+//
+// A peer that is paused or disconnected misses a doubt. So the refusals of brokers that have left are sent again on each new link.
 
 import Basics
 
@@ -19,6 +21,8 @@ final class Consultations: GossipPart {
     private(set) var answers: [UInt64: [String: Instant]] = [:]
     private var doubts: [DoubtReport] = []
     private var questions: Set<UInt64> = []
+    /// When each replica's port last refused this node.
+    private var refusedAt: [UInt64: Instant] = [:]
     private let clocks: Clocks
     private let learned: LearnedBrokers
     private let links = PerPeer<LinkState>()
@@ -29,18 +33,31 @@ final class Consultations: GossipPart {
 
     func linkClosed(_ peer: Peer) { links.reset(peer) }
 
+    func linkOpened(to peer: Peer) {
+        let gone = refusedAt.keys.filter { own.replica(hash: $0) == nil && learned[$0] == nil }
+        let reports = gone.sorted().prefix(WireLimits.asks).map { DoubtReport(replica: $0, doubt: .refused) }
+        if !reports.isEmpty { context.send(.doubts(.init(reports: reports)), to: peer) }
+    }
+
+    /// The replica has registered here.
+    func registered(_ replica: UInt64) { if !refusedAt.isEmpty { refusedAt[replica] = nil } }
+
     func pendingRequests(to peer: Peer) -> [Round] { links[peer].rounds }
 
     func prune(before instant: Instant) {
         askedAt = askedAt.filter { $0.value >= instant }
         answers = answers.filter { askedAt[$0.key] != nil }
+        refusedAt = refusedAt.filter { $0.value + GossipLimits.refusalReports >= instant }
     }
 
     /// A switch of keys has made all hashes invalid.
-    func removeAll() { (doubts, questions, askedAt, answers, sendAt) = ([], [], [:], [:], .distantFuture) }
+    func removeAll() {
+        (doubts, questions, askedAt, answers, refusedAt, sendAt) = ([], [], [:], [:], [:], .distantFuture)
+    }
 
     func ask(about replica: UInt64, doubt: Doubt?, now: Instant) {
         if let doubt { doubts.append(DoubtReport(replica: replica, doubt: doubt)) }
+        if doubt == .refused, refusedAt.count < GossipLimits.departures { refusedAt[replica] = now }
         questions.insert(replica)
         askedAt[replica] = now
         // Questions without a doubt can wait for others to share their frame.
@@ -95,8 +112,8 @@ final class Consultations: GossipPart {
         }
     }
 
-    func received(_ doubts: GossipMessage.Doubts) {
-        for report in doubts.reports { pass(.doubt(report.doubt), about: report.replica) }
+    func received(_ doubts: GossipMessage.Doubts, from peer: Peer) {
+        for report in doubts.reports { pass(.doubt(report.doubt, peer: peer.number), about: report.replica) }
     }
 
     private func pass(_ evidence: PeerEvidence, about replica: UInt64) {

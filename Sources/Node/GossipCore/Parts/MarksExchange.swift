@@ -24,7 +24,7 @@ final class MarksExchange: GossipPart {
 
     /// Call it after each exchange. It costs nothing while the peer has all registrations of this node.
     func report(to peer: Peer, _ tables: borrowing some Tables) {
-        guard peer.readsMarks, settings.mode >= .protect else { return }
+        guard settings.mode >= .protect else { return }
         var digests: [UInt64: UInt64] = [:]
         for item in reconciler[peer].onlyHere where digests.count < WireLimits.asks {
             guard let entry = own.replica(item: item) else { continue }

@@ -299,13 +299,13 @@ final class Reconciler: GossipPart {
         guard let entry = own.replica(item: item), tables.hearing(of: entry.token)?.mayBeCopied == true else {
             return nil
         }
-        let (state, marks) = (differences[peer], peer.readsMarks ? tables.marksDigest(of: entry.token) : 0)
+        let (state, marks) = (differences[peer], tables.marksDigest(of: entry.token))
         let image: [UInt8]
         if let served = state.servedImage.take(), offset > 0, served.item == item, served.marks == marks {
             image = served.bytes
         } else {
             var output = ByteWriter(capacity: 4_096)
-            tables.encodeImages(of: [entry.token], withMarks: peer.readsMarks, into: &output)
+            tables.encodeImages(of: [entry.token], into: &output)
             image = output.array()
         }
         guard offset <= image.count, image.count <= WireLimits.imageBytes else { return nil }

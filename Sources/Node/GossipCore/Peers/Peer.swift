@@ -28,8 +28,6 @@ final class Peer {
     private(set) var incarnation: UInt64?
     /// When its incarnation began, as it reports.
     private(set) var startedAt = Instant.zero
-    /// Whether it speaks `GossipFrame.marksVersion`.
-    private(set) var readsMarks = false
     var isListed: Bool
     /// Whether it was found by DNS, and has left DNS and disconnected since.
     var isForgotten = false
@@ -64,7 +62,6 @@ final class Peer {
 
     func connect(_ link: LinkID, _ hello: GossipMessage.Hello, arrivedAt: Instant) {
         (self.link, incarnation) = (link, hello.incarnation)
-        readsMarks = hello.protocols.contains(GossipFrame.marksVersion)
         (startedAt, problem, isForgotten) = (arrivedAt + (.zero - hello.uptime), nil, false)
     }
 

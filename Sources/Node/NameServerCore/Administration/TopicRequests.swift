@@ -18,7 +18,7 @@ extension NameServer {
         defer { output.answer(arrival) }
         guard let name = header.field("topic") else { return }
         let cluster = header.field("clusterName").flatMap { $0.isEmpty ? nil : $0 }
-        registry.deleteTopic(name, in: cluster, arrival, &directives)
+        TopicEdits.deleteTopic(name, in: cluster, arrival, &registry, &directives)
         guard name.count <= limits.topicNameBytes, !SystemTopicNames.contains(name) else { return }
         let covered = cluster.map { String(decoding: $0, as: UTF8.self) }
         topicScan.noteDeletion(of: String(decoding: name, as: UTF8.self), at: arrival.wallTime) {
@@ -38,9 +38,9 @@ extension NameServer {
             throw RequestError("the node has just started, and waits for the master of \(group)")
         }
         let cluster = header.string("clusterName").flatMap { $0.isEmpty ? nil : $0 }
-        let isFound = try registry.checkDeletion(ofQueues: name, at: group, in: cluster)
+        let isFound = try TopicEdits.checkDeletion(ofQueues: name, at: group, in: cluster, registry)
         if header.field(QueueDeletion.checkField) != nil { return isFound }
-        if isFound { registry.deleteQueues(of: name, at: group, arrival, &directives) }
+        if isFound { TopicEdits.deleteQueues(of: name, at: group, arrival, &registry, &directives) }
 
         // A node that has restarted may lack the queues, and still remember the group for this topic.
         let topic = String(decoding: name, as: UTF8.self)
@@ -71,7 +71,7 @@ extension NameServer {
             throw RequestError("\(error)")
         }
         guard let name = header.field("topic"), !queues.isEmpty else { return output.answer(arrival) }
-        try registry.registerTopic(name, queues, arrival, &directives)
+        try TopicEdits.registerTopic(name, queues, arrival, &registry, &directives)
         output.answer(arrival)
     }
 
@@ -82,7 +82,8 @@ extension NameServer {
         var count = 0
         if let name = header.string("brokerName") {
             registrations.completeSteps(of: name, &registry, &directives)
-            count = registry.setWritePermission(of: name, grants: grants, arrival, &directives)
+            count = PermissionOrder.give(grants: grants, to: name, &registry.lapsed, &registry.tables)
+            TopicEdits.noteOrder(for: name, grants: grants, topics: count, arrival, &registry, &directives)
             if count > 0 || grants && remembers(group: name) { topicScan.noteOrder(for: name, isWipe: !grants) }
         }
         output.answer(arrival, fields: .one(grants ? "addTopicCount" : "wipeTopicCount", "\(count)"))

@@ -2,7 +2,7 @@
 ///
 /// They share the byte of `order`: 1 is `order`, 2 and 4 are `ordering`, 8 and 16 are `presence`, and 32 is `isExtra`.
 package struct TopicMarks: Hashable, Sendable {
-    /// Whether any broker has registered the topic as ordered or FIFO. The automatic drain spares it unless it is `plain`.
+    /// Whether any broker has registered the topic as ordered or FIFO. It is `unknown` if no broker registers the topic.
     package enum Ordering: UInt8, Sendable {
         case unknown, plain, ordered
     }
@@ -33,4 +33,6 @@ package struct TopicMarks: Hashable, Sendable {
     package var ordering: Ordering { Ordering(rawValue: bits >> 1 & 3) ?? .unknown }
     package var presence: Presence { Presence(rawValue: bits >> 3 & 3) ?? .assumed }
     package var isExtra: Bool { bits & 32 != 0 }
+    /// Whether the sender has only stale queues of the topic.
+    package var isAbandoned: Bool { presence != .assumed && ordering == .unknown }
 }

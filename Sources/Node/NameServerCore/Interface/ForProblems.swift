@@ -22,7 +22,7 @@ extension NameServer {
     /// For each address that brokers of several groups have registered over open connections: those brokers, and whether each has
     /// sent a heartbeat since the newest of them arrived.
     package var brokersAtOneAddress: [[(broker: ReplicaIdentity, connection: UInt64, overlaps: Bool)]] {
-        registry.brokersAtOneAddress
+        BrokerList.atOneAddress(in: registry.tables)
     }
 
     /// The brokers that disappeared without unregistering in the last hour, in the order in which they did.
@@ -134,13 +134,18 @@ extension NameServer {
     package var excludedBrokers: [ReplicaIdentity] { registry.excludedBrokers }
 
     /// Whether a broker with this name and id is registered first-hand.
-    package func isRegistered(_ name: String, id: Int64) -> Bool { registry.isRegistered(name, id: id) }
+    package func isRegistered(_ name: String, id: Int64) -> Bool { lastHeartbeat(of: name, id: id) != nil }
 
     /// The time of the last first-hand heartbeat of the broker with this name and id.
-    package func lastHeartbeat(of name: String, id: Int64) -> Instant? { registry.lastHeartbeat(of: name, id: id) }
+    package func lastHeartbeat(of name: String, id: Int64) -> Instant? {
+        guard let group = name.withBytes({ registry.knownGroup(named: $0) }),
+            let slot = registry.tables.groups[group].slot(id), let live = registry.tables.live(of: slot, in: group)
+        else { return nil }
+        return registry.tables.live[live].isCopy ? nil : registry.tables.live[live].times.lastHeard
+    }
 
     /// The brokers whose write permission is wiped (205), sorted. Topics that they have registered since may be writable.
-    package var wipedBrokers: [String] { registry.wipedBrokers }
+    package var wipedBrokers: [String] { registry.tables.orders.keys.filter { registry.isWiped($0) }.sorted() }
 
     /// The views that map a group by id although its ids have changed, so that clients may be sent to the wrong replica.
     package var viewsWithChangedIDs: [(view: String, groups: [String])] {

@@ -6,12 +6,14 @@ import Remoting
 
 extension NameServer {
     /// The shell has refused a registration that came over this connection.
-    package mutating func registrationRefused(on connection: UInt64) { registry.interruptProofs(on: connection) }
+    package mutating func registrationRefused(on connection: UInt64) {
+        TableProofs.interrupt(on: connection, &registry.tables)
+    }
 
     /// Hands an event to the failure detector, and applies what it decides.
     package mutating func detect(
         _ event: DetectorEvent, now: Instant, wallTime: WallTime, directives: inout [Directive]
-    ) { registry.detect(event, now: now, wallTime: wallTime, directives: &directives) }
+    ) { registry.report(event, Arrival(now: now, wallTime: wallTime), &directives) }
 
     /// A connection has closed. Brokers whose last registration came over it are in doubt (protocol.md 4.6).
     package mutating func connectionClosed(
@@ -22,16 +24,16 @@ extension NameServer {
     }
 
     /// Whether a broker's last registration, or an earlier one, came over the connection.
-    package func hasBroker(on connection: UInt64) -> Bool { registry.hasBroker(on: connection) }
+    package func hasBroker(on connection: UInt64) -> Bool { registry.tables.live.hasEntry(on: connection) }
 
     /// The detector's id for a first-hand or learned replica.
-    package func brokerID(of replica: ReplicaIdentity) -> BrokerID? { registry.brokerID(of: replica) }
+    package func brokerID(of replica: ReplicaIdentity) -> BrokerID? { registry.entry(of: replica).map(BrokerID.of) }
 
     /// The replica that has this id of the detector.
     package func identity(of id: BrokerID) -> ReplicaIdentity { registry.identity(of: id) }
 
     /// Why a broker is suspect or unreachable, in words.
-    package func silence(of id: BrokerID, _ now: Instant) -> String { registry.silence(of: id, now) }
+    package func silence(of id: BrokerID, _ now: Instant) -> String { DetectorLog(id, registry, now: now).silence }
 
     /// Removes expired replicas (protocol.md 4.2) and outdated records, and updates the contested places.
     package mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
@@ -41,7 +43,7 @@ extension NameServer {
 
     /// Does what `nextDeadline` was set for: runs the failure detector's timer, and drops outdated learned replicas and topics.
     package mutating func removeDue(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
-        registry.removeDue(now: now, wallTime: wallTime, directives: &directives)
+        registry.removeDue(Arrival(now: now, wallTime: wallTime), &directives)
     }
 
     /// `removeDue` must be called right after this instant; nil for never. Under Apache's rule everything waits for `scan`.

@@ -98,19 +98,23 @@ extension NameServer {
     ///
     /// - Parameter name: only replicas of this group; nil for all.
     package func encodeBrokers(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
-        registry.encodeBrokers(named: name, now: now, to: &json)
+        json.member("brokers", registry.tables.sortedLive(named: name)) {
+            BrokerList.encode($1, registry, now: now, to: &$0)
+        }
+        encodeLearned(named: name, now: now, to: &json)
     }
 
     /// Adds the elements of `brokers`, starting at the table index `place`.
     ///
     /// - Returns: the index at which to continue; nil at the end.
     package func encodeBrokers(from place: Int, limit: Int, now: Instant, to json: inout JSONWriter) -> Int? {
-        registry.encodeBrokers(from: place, limit: limit, now: now, to: &json)
+        forEachEntry(from: place, limit: limit) { BrokerList.encode($0, registry, now: now, to: &json) }
     }
 
     /// Adds the members `learned` and `contested`, each if there is any such replica.
     package func encodeLearned(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
-        registry.encodeLearned(named: name, now: now, to: &json)
+        BrokerList.encodeLearned(named: name, registry, now: now, to: &json)
+        registry.contested.encode(named: name, now: now, registry.tables, to: &json)
     }
 
     /// Calls `body` with the age of each first-hand replica, starting at the table index `place`, in no particular order.
@@ -118,7 +122,17 @@ extension NameServer {
     /// - Returns: the index at which to continue; nil at the end.
     package func forEachBroker(
         from place: Int, limit: Int, now: Instant, _ body: (ReplicaIdentity, Duration) -> Void
-    ) -> Int? { registry.forEachBroker(from: place, limit: limit, now: now, body) }
+    ) -> Int? {
+        forEachEntry(from: place, limit: limit) {
+            body(registry.tables.identity(of: $0), now - registry.tables.live[$0].times.lastHeard)
+        }
+    }
+
+    private func forEachEntry(from place: Int, limit: Int, _ body: (LiveID) -> Void) -> Int? {
+        let end = min(registry.tables.live.bound, place + limit)
+        for id in registry.tables.live.ids(in: min(place, end)..<end) { body(id) }
+        return end < registry.tables.live.bound ? end : nil
+    }
 
     /// The current sizes and counts, for the metrics.
     package func figures(now: Instant) -> TableFigures {

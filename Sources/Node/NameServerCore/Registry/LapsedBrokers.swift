@@ -12,8 +12,6 @@ struct LapsedBroker {
     fileprivate(set) var body = RegistrationBody()
     /// Whether an operator has changed the queues, so that they differ from the image.
     fileprivate(set) var isAdministered: Bool
-    /// The topics that 217 has added.
-    let added: [String]
     /// The topics of `body` that its master had proved to lack.
     private(set) var dropped: [String] = []
     let registeredAt: Instant
@@ -29,8 +27,7 @@ struct LapsedBroker {
         var request = RegistrationRequest(of: live, in: tables)
         request.zone = entry.registered.zone
         (self.request, self.keptUntil, registeredAt) = (request, keptUntil, entry.times.registeredAt)
-        isAdministered = tracking?.administered[entry.key.group] != nil
-        added = (tracking?.administered[entry.key.group]?.added ?? []).sorted().map { tables.names.topics.text(of: $0) }
+        isAdministered = tracking?.isAdministered(entry.key.group) == true
         registrationHash = tracking?.registrationHash(of: live, tables)
         topics = tables.takeRecord(of: live)
 

@@ -46,7 +46,7 @@ extension NameServer {
     }
 
     private func brokerFindings(now: Instant, wallTime: WallTime) -> [NodeFinding] {
-        var found = registry.silentBrokers(now: now).map {
+        var found = BrokerList.silent(in: registry.tables, now: now).map {
             NodeFinding(.silentAtNode, $0, [.seconds: $1.inSeconds], sinceMillis: $1.wholeMilliseconds)
         }
         found += excludedBrokers.map { NodeFinding(.excludedBroker, $0) }

@@ -64,7 +64,7 @@ struct GroupChange {
     var hasLeftSlot = false
 }
 
-/// The first-hand broker groups, and the clusters that list them.
+/// The broker groups, and the clusters that list them.
 ///
 /// Each change of a group stamps it with the tick that the caller gives.
 struct GroupTable: ~Copyable {

@@ -160,7 +160,7 @@ struct NameTable<Kind>: ~Copyable {
     }
 }
 
-/// The interned names of the first-hand tables.
+/// The interned names of the tables.
 struct TableNames: ~Copyable {
     var topics = NameTable<TopicKind>()
     var groups = NameTable<GroupKind>()

@@ -7,7 +7,7 @@ struct QueueSettings: Hashable {
     /// `PermissionBits`.
     var permission: Int32
     var systemFlag: Int32
-    /// Whether the master has proved that it lacks the topic (Proofs.swift). `permission` stays as it was.
+    /// Whether the master is known to lack the topic (StaleQueues.swift). `permission` stays as it was.
     var isDropped = false
 
     var isWritable: Bool { permission & PermissionBits.write != 0 && writeQueues > 0 }

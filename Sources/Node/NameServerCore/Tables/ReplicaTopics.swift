@@ -105,12 +105,6 @@ struct ReplicaTopics {
         ids.count == topics && inPieces == topics && lastUnrecorded < firstRegistered
     }
 
-    /// Calls `body` with each topic of the image. The order is that of the numbers, which a new piece does not change.
-    func forEachInImage(_ body: (TopicID, ImageTopic) -> Void) {
-        guard let values = image?.values else { return }
-        for place in ids.indices.sorted(by: { ids[$0] < ids[$1] }) { body(ids[place], values[place]) }
-    }
-
     /// Whether a topic that was read is also among those that were recognised by their text.
     func hasTopicTwice(in body: RegistrationBody, _ names: borrowing Names) -> Bool {
         var finder = PlaceFinder(end: ids.count)
@@ -361,11 +355,8 @@ extension ContiguousArray {
     }
 }
 
-/// The values of a record's topics, with their hash and their size. Each change updates both, so it costs only its difference.
+/// The values of a record's topics, with their hash. Each change updates it, so it costs only its difference.
 struct RegistrationImage {
-    /// The most bytes that the two counts of a run take (ImageCoding.swift).
-    static let countBytes = 6
-
     fileprivate var key: KeyedHash
     /// In the order of `ReplicaTopics.ids`.
     fileprivate(set) var values: ContiguousArray<ImageTopic> = []
@@ -373,13 +364,6 @@ struct RegistrationImage {
     private(set) var mappings: [TopicID: ImageMapping] = [:]
     /// The XOR of the hashes of all topics and mappings.
     private(set) var hash: UInt64 = 0
-    /// An upper bound of the bytes that the topics and mappings take in a run.
-    private(set) var encodedBytes = 0
-
-    /// An upper bound of the bytes that a topic takes in a run: its name with the length, the name's number, and its values.
-    static func encodedBytes(_ value: ImageTopic, _ name: UnsafeRawBufferPointer) -> Int {
-        name.count + (name.count < 128 ? 1 : 2) + 3 + value.encodedBytes
-    }
 
     /// Replaces a value, or appends one.
     fileprivate mutating func set(_ value: ImageTopic, at place: Int, name: UnsafeRawBufferPointer) {
@@ -387,19 +371,14 @@ struct RegistrationImage {
             values.append(value)
         } else {
             if values[place] == value { return }
-            count(exchange(&values[place], with: value), name, times: -1)
+            hash ^= exchange(&values[place], with: value).hash(name: name, under: key)
         }
-        count(value, name, times: 1)
+        hash ^= value.hash(name: name, under: key)
     }
 
     fileprivate mutating func subtract(_ id: TopicID, at place: Int, name: UnsafeRawBufferPointer) {
-        count(values[place], name, times: -1)
+        hash ^= values[place].hash(name: name, under: key)
         if !mappings.isEmpty { setMapping(nil, of: id, name) }
-    }
-
-    private mutating func count(_ value: ImageTopic, _ name: UnsafeRawBufferPointer, times: Int) {
-        hash ^= value.hash(name: name, under: key)
-        encodedBytes += times * Self.encodedBytes(value, name)
     }
 
     fileprivate mutating func take(
@@ -413,7 +392,6 @@ struct RegistrationImage {
 
     private mutating func setMapping(_ new: ImageMapping?, of topic: TopicID, _ name: UnsafeRawBufferPointer) {
         for case let mapping? in [mappings[topic], new] { hash ^= mapping.hash(name: name, under: key) }
-        encodedBytes += (new?.encodedBytes ?? 0) - (mappings[topic]?.encodedBytes ?? 0)
         mappings[topic] = new
     }
 

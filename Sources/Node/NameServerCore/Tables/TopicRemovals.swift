@@ -48,4 +48,22 @@ struct TopicRemovals {
         recent[topic] = removal
         if recent.count >= Self.limit { (older, recent) = (recent, [:]) }
     }
+
+    /// Records why the topics that only this group has disappear. Call it before the group is removed.
+    mutating func record(
+        departureOf group: GroupID, lastAddress: String, at wallTime: WallTime, _ tables: borrowing RouteTables
+    ) {
+        let removal = Removal(
+            cause: .brokerLeft, broker: tables.names.groups.text(of: group), at: wallTime, address: lastAddress)
+        let queues = tables.groups[group].topics.prefix(Self.departedTopicLimit).compactMap { topic in
+            tables.topics.entry(of: group, in: topic).map { (tables.names.topics.text(of: topic), $0.settings) }
+        }
+        record((tables.names.groups.text(of: group), lastAddress, queues, tables.groups[group].topicCount))
+        var room = Self.limit
+        for topic in tables.groups[group].topics where room > 0 && tables.topics[topic].entries.count == 1 {
+            guard tables.topics[topic].entries[0].group == group else { continue }
+            record(tables.names.topics.text(of: topic), removal)
+            room -= 1
+        }
+    }
 }

@@ -74,7 +74,7 @@ enum EntryChange {
     case same, added, altered
 }
 
-/// The first-hand topics, with the queues that each broker group has of them.
+/// The topics, with the queues that each broker group has of them.
 ///
 /// Each change of a topic stamps it with the tick that the caller gives.
 struct TopicTable: ~Copyable {

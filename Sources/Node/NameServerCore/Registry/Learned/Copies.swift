@@ -1,0 +1,55 @@
+import Basics
+import Remoting
+
+/// What a node keeps about its copies besides their entries in the tables. It is usually empty.
+struct Copies {
+    private struct Copy {
+        var replica: LearnedReplica
+        /// The topics that request 216 has deleted, each with the time until which a peer may still report it.
+        var deletions: [String: Instant] = [:]
+        var hasClosed = false
+    }
+
+    private var copies: [LiveID: Copy] = [:]
+
+    var count: Int { copies.count }
+    var isEmpty: Bool { copies.isEmpty }
+    /// All learned replicas, in an order that depends only on the history of this node.
+    var all: [LearnedReplica] { copies.sorted { $0.key.index < $1.key.index }.map(\.value.replica) }
+
+    /// The origin and the lease of a copy; nil for a first-hand entry.
+    subscript(id: LiveID) -> LearnedReplica? {
+        get { copies.isEmpty ? nil : copies[id]?.replica }
+        set {
+            guard let newValue else {
+                copies[id] = nil
+                return
+            }
+            copies[id, default: Copy(replica: newValue)].replica = newValue
+        }
+    }
+
+    /// A connection of the broker has closed, here or at a peer. So its first registration here counts as a new DataVersion, even
+    /// if a later image has come meanwhile.
+    mutating func noteClose(of id: LiveID) { copies[id]?.hasClosed = true }
+
+    func hasClosed(_ id: LiveID) -> Bool { copies[id]?.hasClosed == true }
+
+    // MARK: Deleted topics
+    //
+    // A peer may send the broker's registration again, and that must not undo a deletion. But no registration arrives that would
+    // bring back a topic which the broker still has, so the copy is fetched again when the deletion ends.
+
+    mutating func noteDeletion(of topic: String, at id: LiveID, until end: Instant) {
+        copies[id]?.deletions[topic] = end
+    }
+
+    func deletedTopics(of id: LiveID) -> [String] { copies[id]?.deletions.keys.sorted() ?? [] }
+
+    /// Ends the deletions that peers have had time to follow, and returns the copies that had any.
+    mutating func endDeletions(now: Instant) -> [LiveID] {
+        let ended = copies.filter { $0.value.deletions.values.contains { $0 < now } }
+        for (id, copy) in ended { copies[id]?.deletions = copy.deletions.filter { $0.value >= now } }
+        return ended.keys.sorted { $0.index < $1.index }
+    }
+}
