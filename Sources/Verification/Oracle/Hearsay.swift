@@ -108,7 +108,7 @@ package final class Hearsay {
         }
     }
 
-    fileprivate static func withoutPermission(_ queues: QueueData) -> QueueData {
+    static func withoutPermission(_ queues: QueueData) -> QueueData {
         var queues = queues
         (queues.brokerName, queues.perm) = ("", 0)
         return queues

@@ -38,6 +38,7 @@ extension NameServerModel {
     mutating func deleteTopic(_ request: RemotingCommand, _ answer: RemotingCommand?) throws(Complaint) {
         if let answer { try expect(answer, to: request) }
         guard let topic = request["topic"] else { return }
+        deletedTopics.insert(topic)
         let cluster = request["clusterName"].flatMap { $0.isEmpty ? nil : $0 }
         if cluster == nil { rules?.noteDeletion(of: topic) }
         for name in names(holding: topic).sorted() {

@@ -102,10 +102,12 @@ extension NameServerModel {
                 throw Complaint("route of \(topic ?? ""): denied by a node that is not ready")
             }
             if !isGated { try expect(answer, to: request, code: ResponseCode.topicNotExist, remark: remark) }
+            try checkCopies(in: nil, of: topic ?? "")
             let now = now
             for name in names.sorted() {
+                let images = images[name]
                 let mayLack = mayShow(name) {
-                    $0.topics[topic ?? ""] == nil
+                    $0.mayLack(topic ?? "", after: images)
                 } byHearsay: {
                     $1.allows(RoutePart(), of: name, topic ?? "", instead: $0, at: now)
                 }
@@ -159,13 +161,14 @@ extension NameServerModel {
         _ route: TopicRouteData, of topic: String, _ names: Set<String>, _ zone: ZoneFilter?
     ) throws(Complaint) {
         let parts = try parts(of: route, topic)
+        if zone == nil { try checkCopies(in: parts, of: topic) }
         let (settings, now) = (settings, now)
         var mayExist = false
         // Beside such a group, a node omits those whose masters it waits for (readiness.md).
         let writable = parts.filter(\.value.takesSends).keys.sorted()
         let (hasWritableGroup, rules) = (!writable.isEmpty, rules)
         // Beside such a group, dropped queues are not the last ones that take sends.
-        let takers = writable.filter { rules?.hearsay.wasDropped(topic, by: $0) == false && !mayBeDrained($0) }
+        let takers = writable.filter { rules != nil && !mayBeStale(topic, at: $0) && !mayBeDrained($0) }
         // Filter servers stand by address: of two brokers at one, nobody can say whose they are.
         let shared = Dictionary(grouping: route.brokerDatas.flatMap(\.brokerAddrs.values)) { $0 }.filter {
             $0.value.count > 1
@@ -173,7 +176,7 @@ extension NameServerModel {
         for name in names.union(parts.keys).sorted() {
             var said = parts[name] ?? RoutePart()
             for address in shared { said.filterServers[address] = nil }
-            let mayBeDrained = mayBeDrained(name)
+            let (mayBeDrained, mayBeStale, images) = (mayBeDrained(name), mayBeStale(topic, at: name), images[name])
             func shown(_ group: BrokerGroup, isDrained: Bool = false) -> RoutePart {
                 var part = group.route(of: topic, settings, isDrained: isDrained)
                 if let mapping = said.mapping,
@@ -202,7 +205,7 @@ extension NameServerModel {
                 mayBeDrained
                     // The queues of a group without a master take no sends, so they are never the last writable ones.
                     || (hasWritableGroup || group.data?.brokerAddrs[0] == nil)
-                        && rules?.hearsay.wasDropped(topic, by: name) == true && !group.isNamedByMaster(topic)
+                        && mayBeStale && !group.isNamedByMaster(topic)
             }
             func isHeld(_ group: BrokerGroup) -> Bool {
                 shown(group) == said && !(said.takesSends && !takers.isEmpty && group.mustBeClosed(topic, at: now))
@@ -219,7 +222,7 @@ extension NameServerModel {
                 }
             }
             let isRight = mayShow(name) {
-                isHeld($0) || isLeftover($0)
+                isHeld($0) || isLeftover($0) || said.queues == nil && images != nil && $0.mayLack(topic, after: images)
                     || mayAwait && $0.data?.brokerAddrs[0] == nil
             } byHearsay: {
                 zone != nil && said.queues == nil || $1.allows(said, of: name, topic, instead: $0, at: now)
@@ -239,6 +242,11 @@ extension NameServerModel {
         guard route.orderTopicConf == order,
             !settings.orderMessageEnable || keyValues.allows(order, at: topic, in: KeyValueModel.orderNamespace)
         else { throw Complaint("route of \(topic): orderTopicConf is \(route.orderTopicConf ?? "missing")") }
+    }
+
+    /// Whether a proof at any node, or a peer's image, may have made the group's queues of the topic read-only.
+    private func mayBeStale(_ topic: String, at name: String) -> Bool {
+        rules?.hearsay.wasDropped(topic, by: name) == true || images[name]?.mayHaveClosed(topic) == true
     }
 
     /// Whether an operator or its silence may have drained a broker (operations.md). Which of several drained brokers keeps the write

@@ -279,7 +279,8 @@ import Testing
 
     @Test("A master yields to a learned one of a later term", arguments: [0, 1]) func learnedRival(term: Int64) {
         var talk = Talk()
-        talk.model.learnedTerms = [ReplicaIdentity(cluster: "C", name: "a", id: 0, address: "n:1"): term]
+        let rival = ReplicaIdentity(cluster: "C", name: "a", id: 0, address: "n:1")
+        talk.model.copies = [CopiedBroker(rival, stateVersion: term, registrationHash: 1, isExcluded: false)]
         #expect(talk.register() == nil && talk.route(.master, isRight: term == 0))
     }
 }

@@ -195,6 +195,7 @@ extension BrokerGroup {
             entry.formerConnections = Array(former.filter { $0 != new.connection && $0 != 0 }.suffix(8))
         }
         entry.id = new.id
+        entry.awaitsTable = known?.awaitsTable == true && new.table.topics.count == 1
         live[new.place] = entry
     }
 

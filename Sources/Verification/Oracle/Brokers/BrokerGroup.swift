@@ -44,10 +44,15 @@ struct LiveBroker: Hashable {
     var leavesBy: Instant?
     /// Whether its next registration counts as a new DataVersion: its connection has closed, or it has lost its id meanwhile.
     var isVersionVoid = false
+    /// Whether it was a copy, and has registered only single topics since.
+    var awaitsTable = false
     /// The master whose id it has taken, and when.
     var displaced: Displacement?
     /// What it registered, if to register it again would change no topic.
     var standing = Standing()
+
+    /// What request 322 returns. Nil makes the broker register its table.
+    var knownVersion: DataVersion? { awaitsTable ? nil : version }
 
     /// Who has lost its connection goes on over the one that it is heard on.
     mutating func hear(at now: Instant, on other: UInt64) {
@@ -121,7 +126,7 @@ struct BrokerGroup: Hashable {
             // States that differ only in these fields become one.
             (entry.connection, entry.formerConnections, entry.leavesBy) = (0, [], nil)
             (entry.since, entry.named, entry.excludableAt) = (.zero, nil, nil)
-            (entry.isVersionVoid, entry.displaced) = (false, nil)
+            (entry.isVersionVoid, entry.displaced, entry.awaitsTable) = (false, nil, false)
             expired[place] = ExpiredBroker(
                 id: id, entry: entry, until: entry.heardAt + window, topics: topics, mappings: mappings,
                 repeatedMappings: repeatedMappings, hasSetPermissions: hasSetPermissions)

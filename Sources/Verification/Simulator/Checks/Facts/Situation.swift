@@ -15,6 +15,9 @@ struct Situation {
     /// Apache's NameServer closes a connection that is idle for so long.
     private static let idleLimit = Duration.seconds(120)
 
+    /// A lost gossip link is noticed within 10 s, and is dialled again within 7 s.
+    private static let reconnection = Duration.seconds(17)
+
     private var now: Int64 { cluster.world.time }
     private var view: Truth.View { cluster.truth.views[node.index][broker.index] }
     private var wire: Wire.Contact { cluster.truth.wire[node, broker] }
@@ -59,26 +62,33 @@ struct Situation {
         let recovery = IntendedDifference.recovery.wholeNanoseconds
         let portWorked = max(wire.readAt, lastHeartbeat) < (wire.answeredAt ?? 0) + recovery
         // A report names the broker's last id, which this node may have missed. It needs a peer that has had contact with the
-        // broker, and whose registration connection is not open. It is sent once, so a node that is away then misses it.
+        // broker, whose registration connection is not open, and that reaches this node.
+        let reporters = cluster.nodes.filter {
+            let peer = cluster.truth.wire[$0, broker]
+            return $0 !== node && (peer.registeredAt ?? peer.answeredAt) != nil && !peer.isRegistrationOpen
+        }
+        let reportedAt =
+            wire.refusalReportedAt ?? 0 > killed
+            ? killed : reporters.compactMap { reachesNode($0, since: killed) }.min()
         let isReported =
-            cluster.options.mode >= .protect && broker.downSince == killed
+            cluster.options.mode >= .protect && broker.downSince == killed && !reporters.isEmpty && reportedAt != nil
             && wire.registeredID ?? broker.brokerID == broker.brokerID
-            && cluster.nodes.contains {
-                let peer = cluster.truth.wire[$0, broker]
-                return $0 !== node && (peer.registeredAt ?? peer.answeredAt) != nil && !peer.isRegistrationOpen
-                    && (wire.refusalReportedAt ?? 0 > killed || hasReached($0, since: killed))
-            }
         // A refusal counts only once the registration connection has closed.
         let isShown = (portWorked || isReported) && !wire.isRegistrationOpen && !broker.deniesProbes
         let closed = wire.registrationClosedAt
         return canProbe && isShown && !looksLikeFirewall
-            ? max(killed, dropped, closed, max(reaches, wire.copiedAt ?? node.startedAt) + recovery) : nil
+            ? max(
+                portWorked ? killed : reportedAt ?? killed, dropped, closed,
+                max(reaches, wire.copiedAt ?? node.startedAt) + recovery) : nil
     }
 
-    /// Whether the node and this peer have run and have reached each other since a time.
-    private func hasReached(_ peer: SimulatedNode, since time: Int64) -> Bool {
-        cluster.world.soundSince(node.host, peer.host) ?? now <= time
-            && [node, peer].allSatisfy { $0.runs && max($0.startedAt, cluster.truth.resumedAt[$0.host.index]) <= time }
+    /// From when on a peer that has run since a time can have reported to the node. A node that was away must first reconnect.
+    private func reachesNode(_ peer: SimulatedNode, since time: Int64) -> Int64? {
+        guard peer.runs, max(peer.startedAt, cluster.truth.resumedAt[peer.host.index], node.startedAt) <= time,
+            let sound = cluster.world.soundSince(node.host, peer.host)
+        else { return nil }
+        let back = max(sound, cluster.truth.resumedAt[node.host.index])
+        return back <= time ? time : back + Self.reconnection.wholeNanoseconds
     }
 
     /// Whether the node has read the same as behind a firewall that rejects the broker's whole cluster: no close before the

@@ -20,9 +20,6 @@ final class Wire {
         var refusalReportedAt: Int64?
         /// The broker's last registration.
         var registeredAt: Int64?, registeredID: Int64?
-        /// The last heartbeat of any kind in the broker's name. Request 322 is one, whoever sends it.
-        var heartbeatAt: Int64 = 0
-        var heartbeatCount = 0
         fileprivate weak var registration: SimulatedStream?
         /// The last registration that followed a closed connection, and the last bytes before that close.
         var reconnection: (at: Int64, after: Int64)?
@@ -55,8 +52,6 @@ final class Wire {
     private(set) var received: [Heartbeats]
     /// By broker: when a registration connection that was not idle for the whole timeout last closed, at any node.
     private(set) var closedEarlyAt: [Int: Int64] = [:]
-    /// By broker: the last heartbeat that ended a silence at all nodes less than a second before the timeout.
-    private(set) var returnedAtTimeout: [Int: Int64] = [:]
     /// By `KeyedHash.replica`: the brokers whose ports have refused or closed the probe of a node without a registration connection.
     private var refusing: [UInt64: Int] = [:]
     private static let heartbeatCodes = [
@@ -159,13 +154,7 @@ final class Wire {
             if Self.heartbeatCodes.contains(header.code), let name = header.string("brokerName"),
                 let address = header.string("brokerAddr")
             {
-                let silence = time - (heartbeats.updateValue(time, forKey: Self.sender(name, address)) ?? time)
-                if let broker = brokers[String(address.prefix { $0 != ":" })] {
-                    contacts[node.index][broker, default: Contact()].heartbeatAt = time
-                    contacts[node.index][broker]?.heartbeatCount += 1
-                    let left = cluster.allBrokers[broker].timeout.wholeNanoseconds - silence
-                    if (0..<1_000_000_000).contains(left) { returnedAtTimeout[broker] = time }
-                }
+                heartbeats[Self.sender(name, address)] = time
                 received[node.index].read(header, on: stream, usualTimeout: cluster.options.timeout)
             }
             // Gossip can carry an unregistration to every node.

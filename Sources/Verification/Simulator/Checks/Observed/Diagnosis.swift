@@ -54,10 +54,6 @@ struct Diagnosis {
     private var mustLoseWriteBit: Bool {
         let isSpared = server.inspectTables { tables in
             tables.detector.isOutage || tables.keyValueTable["ORDER_TOPIC_CONFIG"]?[difference.topic] != nil
-                // The node cannot know whether a topic is ordered if it has only learned it.
-                || facts.cluster.allBrokers.allSatisfy {
-                    tables.inspectPermission(difference.topic, at: $0.replica.name) == nil
-                }
         }
         return difference.use == .send && facts.cluster.options.mode == .protect && !view.isServedByShadow && !isSpared
             && difference.writable.contains { !node.isDrained($0) && !node.excludesMaster(of: $0) }

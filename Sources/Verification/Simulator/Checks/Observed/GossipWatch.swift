@@ -98,8 +98,12 @@ final class GossipWatch {
                 Frame(
                     from: from.index, to: to.index, life: cluster.nodes[from.index].starts, size: bytes.count,
                     message: message, root: cluster.nodes[from.index].node?.inspectGossip { $0.inspectedRoot }))
+            for listener in listeners { listener(frames[frames.count - 1]) }
         }
     }
+
+    /// Each is called with every frame as it is sent.
+    var listeners: [(Frame) -> Void] = []
 
     var time: Int64 { world.time }
 

@@ -18,10 +18,14 @@ struct Registered: Equatable {
         self.init(summary, image: image)
     }
 
-    init(_ summary: RegistrationSummary, image: borrowing ByteWriter) {
+    init(_ summary: RegistrationSummary, image: borrowing ByteWriter, withExtras: Bool = false) {
         fields = RegistrationFields(summary)
         guard let images = try? RegistrationImages.decode(image.array(), replicas: 1) else { return }
-        images.forEachTopic(of: 0) { topics[String(decoding: $0, as: UTF8.self)] = $1 }
+        images.forEachTopic(of: 0) { name, topic in
+            var value = topic
+            value.marks = TopicMarks()
+            if !topic.marks.isExtra || withExtras { topics[String(decoding: name, as: UTF8.self)] = value }
+        }
         mappings = images.mappingTexts(of: 0)
     }
 
@@ -60,8 +64,8 @@ extension SimulatedNode {
 
     /// All that it serves by hearsay, or of one group.
     ///
-    /// - Parameter withMarks: adds the topics that the group has beyond the registration, and the marks of all.
-    func learnedRegistrations(of name: String? = nil, withMarks: Bool = false) -> [(
+    /// - Parameter withExtras: adds the topics that the group has beyond the registration.
+    func learnedRegistrations(of name: String? = nil, withExtras: Bool = false) -> [(
         replica: ReplicaIdentity, content: Registered
     )] {
         var all: [(ReplicaIdentity, Registered)] = []
@@ -71,8 +75,8 @@ extension SimulatedNode {
                 next = served.number + 1
                 guard served.token == nil, name == nil || served.summary.identity.name == name else { continue }
                 var image = ByteWriter()
-                tables.encodeServedImages(of: [served.number], withMarks: withMarks, into: &image)
-                all.append((served.summary.identity, Registered(served.summary, image: image)))
+                tables.encodeServedImages(of: [served.number], into: &image)
+                all.append((served.summary.identity, Registered(served.summary, image: image, withExtras: withExtras)))
             }
         }
         return all

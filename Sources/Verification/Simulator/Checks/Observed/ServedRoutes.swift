@@ -10,8 +10,6 @@ final class ServedRoutes {
     let history: BrokerHistory
     /// By node, then topic. Nil unless the node runs and is ready; a topic is missing while the node refuses it.
     private(set) var routes: [[String: TopicRouteData]?]
-    /// By node, then topic: true time of the look that first saw the present route.
-    private(set) var changedAt: [[String: Int64]]
 
     private unowned let cluster: Cluster
     /// By node, with all that its answers depend on.
@@ -21,7 +19,6 @@ final class ServedRoutes {
     init(_ cluster: Cluster) {
         (self.cluster, history) = (cluster, BrokerHistory(cluster))
         routes = cluster.nodes.map { _ in nil }
-        changedAt = cluster.nodes.map { _ in [:] }
         readers = cluster.nodes.map { _ in nil }
     }
 
@@ -52,29 +49,7 @@ final class ServedRoutes {
         for topic in topics {
             let answer = reader.lookUp(topic, from: .inside)
             if answer.code != ResponseCode.systemError { present[topic] = answer.route }
-            if present[topic] != routes[node]?[topic] { changedAt[node][topic] = cluster.world.time }
         }
         routes[node] = present
-    }
-}
-
-extension TopicRouteData {
-    /// All that the route says of one broker group.
-    func part(of name: String) -> TopicRouteData {
-        var part = TopicRouteData()
-        part.brokerDatas = brokerDatas.filter { $0.brokerName == name }
-        part.queueDatas = queueDatas.filter { $0.brokerName == name }
-        for address in part.brokerDatas.flatMap(\.brokerAddrs.values) {
-            part.filterServerTable[address] = filterServerTable[address]
-        }
-        part.topicQueueMappingByBroker = topicQueueMappingByBroker?[name].map { [name: $0] }
-        return part
-    }
-
-    /// The groups of which the two routes say different things, sorted.
-    func groups(differingFrom other: TopicRouteData) -> [String] {
-        if self == other { return [] }
-        let names = Set((queueDatas + other.queueDatas).map(\.brokerName))
-        return names.filter { part(of: $0) != other.part(of: $0) }.sorted()
     }
 }

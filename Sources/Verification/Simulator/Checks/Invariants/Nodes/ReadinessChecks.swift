@@ -163,11 +163,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
             }
             // It may have been excluded right after the handover. Invariant 29 judges that.
             let isHandedOver = node.node?.inspectTables { $0.learned(broker.replica) != nil } == true
-            // A firewall that rejects makes a learned broker look killed. Clients do not miss a slave while they have its master.
-            let isLostSlave =
-                broker.brokerID != 0 && cluster.truth.wire[node, broker].handedOverAt != nil
-                && node.node?.inspectTables { $0.hasMaster(broker.replica.name) } == true
-            if isHeard, isSettled, !isHandedOver, !isLostSlave {
+            if isHeard, isSettled, !isHandedOver {
                 return "\(node.host.name) is ready without \(broker.replica.label), which all its peers serve"
             }
         }
@@ -207,11 +203,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
                     && (master.startedAt..<max(master.startedAt, node.startedAt)).contains(view.lastHeartbeat)
                     && watch.time - view.lastHeartbeat < master.timeout.wholeNanoseconds * 3 / 4
             }
-            // A firewall that rejects the probes of a learned broker looks like its kill.
-            let mayBeRejected =
-                cluster.truth.wire[node, master].handedOverAt != nil
-                && cluster.world.soundSince(node.host, master.host) ?? .max > node.startedAt
-            if isListed, !mayBeRejected, !server.inspectTables({ $0.hasMaster(master.replica.name) }) {
+            if isListed, !server.inspectTables({ $0.hasMaster(master.replica.name) }) {
                 return
                     "\(node.host.name) is ready with a slave of \(master.replica.name), but without the master that its peers list"
             }

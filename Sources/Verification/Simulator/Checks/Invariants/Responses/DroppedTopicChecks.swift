@@ -16,6 +16,8 @@ final class DroppedTopicsClose: GossipCheck, Invariant {
     /// By the numbers of a node and a master: the first and the last registration of its present table, in true time.
     private var runs: [[Int]: ClosedRange<Int64>] = [:]
     private var proven = Lasting()
+    /// By the number of a master, then topic: when all nodes first had the proof that the master lacks the topic.
+    private var provenAt: [Int: [String: Int64]] = [:]
 
     /// A registration that is read so long after a change or a fault was sent after it.
     private static let underWay: Int64 = 1_000_000_000
@@ -32,12 +34,15 @@ final class DroppedTopicsClose: GossipCheck, Invariant {
         for master in cluster.brokers where master.brokerID == 0 && !master.dropped.isEmpty {
             let provers = cluster.nodes.filter { hasProof(of: master, at: $0) }
             let others = cluster.nodes.filter { node in !provers.contains { $0 === node } }
+            for (topic, time) in master.dropped where others.isEmpty && provenAt[master.index]?[topic] ?? 0 < time {
+                provenAt[master.index, default: [:]][topic] = watch.time
+            }
             let isCopied =
                 watch.calm.duration > 0 && provers.count >= max(1, cluster.nodes[0].witnessCount)
                 && others.allSatisfy { cluster.truth.views[$0.index][master.index].token == nil }
             let areAllDue = proven.note(master.index, isCopied, at: watch.time) > Self.copying
             for node in provers + (areAllDue ? others : []) {
-                if let text = openQueues(of: master, at: node) { return text }
+                if let text = openQueues(of: master, at: node, among: master.dropped.keys.sorted()) { return text }
             }
         }
         return nil
@@ -62,9 +67,20 @@ final class DroppedTopicsClose: GossipCheck, Invariant {
             && known?.upperBound ?? 0 > first + (cluster.options.heartbeat / 2).wholeNanoseconds + Self.underWay
     }
 
-    private func openQueues(of master: SimulatedBroker, at node: SimulatedNode) -> String? {
+    /// The same as `openQueues`, for the topics whose proof all nodes had before a true time.
+    func openQueues(of master: SimulatedBroker, at node: SimulatedNode, provenBefore time: Int64) -> String? {
+        // A slave that registers before its master brings its own topics, as it does at Apache's NameServer.
+        let slaves = watch.cluster.allBrokers.filter { $0.replica.name == master.replica.name && $0 !== master }
+        let topics = (provenAt[master.index] ?? [:]).filter { topic, provenAt in
+            master.dropped[topic] ?? .max < provenAt && provenAt < time
+                && slaves.allSatisfy { $0.topics[topic] == nil && $0.dropped[topic] ?? 0 < provenAt }
+        }
+        return openQueues(of: master, at: node, among: topics.keys.sorted())
+    }
+
+    private func openQueues(of master: SimulatedBroker, at node: SimulatedNode, among topics: [String]) -> String? {
         let (cluster, name) = (watch.cluster, master.replica.name)
-        for topic in master.dropped.keys.sorted()
+        for topic in topics
         where master.topics[topic] == nil && !cluster.administrator.registeredTopics.contains(topic) {
             let writable = served.routes[node.index]?[topic]?.writableGroups ?? []
             guard writable.contains(name) else { continue }

@@ -7,7 +7,7 @@ import Serving
 
 /// 35: all answers of one instant show the same brokers, those that the node serves, with what they registered.
 ///
-/// Of a broker that is learned or put aside the oracle knows only bounds, and the other checks only whether it is served. This one ties
+/// Of a broker that is excluded the oracle knows only bounds, and the other checks only whether it is served. This one ties
 /// the two together: it asks about one such group in every way there is.
 final class OneView: Invariant {
     let number = 35
@@ -57,7 +57,7 @@ final class OneView: Invariant {
             return "901 and 106 differ on \(name)"
         }
         if let text = served(all, node) ?? clusters(all, asker) { return text }
-        let learned = node.learnedRegistrations(of: name, withMarks: true)
+        let learned = node.learnedRegistrations(of: name, withExtras: true)
         let broker = cluster.brokers.first { $0.replica.name == name }
         // Clients ask for the first, so its route is kept.
         let topics = learned.first?.content.topics.keys.sorted() ?? []
@@ -66,16 +66,13 @@ final class OneView: Invariant {
         guard let answer, answer.code != ResponseCode.systemError else { return nil }
         let route = answer.code == ResponseCode.success ? (try? TopicRouteData.decode(answer.body)) ?? nil : nil
         let queues = route?.queueDatas.first { $0.brokerName == name }
-        // A drain clears the write bit in answers only.
-        let ignored = node.isDrained(name) ? PermissionBits.write : 0
         let takesSends = route?.writableGroups.contains(name) == true
         let wrong =
             replicas(of: route, topic, all, node) ?? lists(topic, route, all, asker, node)
             ?? all.brokerAddrTable[name].flatMap { group in
-                asLearned(queues, of: topic, group, learned, node, ignoring: ignored)
-                    ?? broker.flatMap {
-                        topic == $0.ownTopic ? asOwn(queues, of: $0, group, node, takesSends: takesSends) : nil
-                    }
+                broker.flatMap {
+                    topic == $0.ownTopic ? asOwn(queues, of: $0, group, node, takesSends: takesSends) : nil
+                }
             }
         return wrong.map { "route of \(topic): \($0)" }
     }
@@ -162,32 +159,6 @@ final class OneView: Invariant {
 
     // MARK: Answers and registrations
 
-    /// A group has the queues of its learned master. A first-hand slave adds only the topics that the master lacks.
-    private func asLearned(
-        _ queues: QueueData?, of topic: String, _ group: BrokerData,
-        _ learned: [(replica: ReplicaIdentity, content: Registered)], _ node: SimulatedNode, ignoring bits: Int32
-    ) -> String? {
-        let firstHand = node.heardVersions.keys.filter { $0.name == group.brokerName }
-        guard let (replica, master) = learned.first(where: { $0.replica.id == 0 }),
-            group.brokerAddrs[0] == replica.address, !firstHand.contains(replica),
-            firstHand.isEmpty || master.topics[topic]?.marks.isExtra == false
-        else { return nil }
-        if firstHand.isEmpty, group.zoneName != master.fields.zone {
-            return "\(group.brokerName) is not in the zone that was learned"
-        }
-        // Invariants 32 and 44 judge the write bit of a dropped topic.
-        let bits = master.topics[topic]?.marks.presence == .dropped ? PermissionBits.write : bits
-        let shown = queues.map {
-            ImageTopic(
-                readQueues: $0.readQueueNums, writeQueues: $0.writeQueueNums, permission: $0.perm | bits,
-                systemFlag: $0.topicSysFlag)
-        }
-        var registered = master.topics[topic]
-        registered?.permission |= bits
-        registered?.marks = TopicMarks()
-        return shown == registered ? nil : "\(group.brokerName) is not as it was learned"
-    }
-
     /// The own topic of a broker that stays who it is: there with its master, and read-only while a slave acts.
     private func asOwn(
         _ queues: QueueData?, of master: SimulatedBroker, _ group: BrokerData, _ node: SimulatedNode, takesSends: Bool
@@ -207,7 +178,7 @@ final class OneView: Invariant {
             return nil
         }
         // A copy also carries the topics that its source still routes to the master.
-        let copies = node.learnedRegistrations(of: group.brokerName, withMarks: true)
+        let copies = node.learnedRegistrations(of: group.brokerName, withExtras: true)
         if let learned = copies.first(where: { $0.replica == master.replica }),
             learned.content.topics[master.ownTopic] == nil, node.heardRegistration(of: master.replica) == nil
         {

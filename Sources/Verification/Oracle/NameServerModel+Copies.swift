@@ -1,0 +1,96 @@
+// A node takes a copy of a broker from a peer's image (gossip.md 2.8). The model gets each image as it was sent, and so knows which
+// queues a copy must have, which queues an image may have removed, and which it may have made read-only.
+
+import Basics
+import Remoting
+
+/// One replica's image, as a peer has sent it to the node.
+package struct PeerImage {
+    /// The queues that the replica has registered, apart from stale ones.
+    package var registered: [String: QueueData] = [:]
+    /// The topics that the group has beyond those, apart from stale ones.
+    package var extra: Set<String> = []
+    /// The topics that the peer has marked as stale.
+    package var stale: Set<String> = []
+
+    package init() {}
+}
+
+/// A broker that the node has only learned.
+package struct CopiedBroker {
+    package var identity: ReplicaIdentity
+    package var stateVersion: Int64
+    /// It selects the image.
+    package var registrationHash: UInt64
+    package var isExcluded: Bool
+
+    package init(_ identity: ReplicaIdentity, stateVersion: Int64, registrationHash: UInt64, isExcluded: Bool) {
+        (self.identity, self.stateVersion) = (identity, stateVersion)
+        (self.registrationHash, self.isExcluded) = (registrationHash, isExcluded)
+    }
+}
+
+/// What the images of one broker name have brought to one life of a node.
+struct ReceivedImages {
+    /// By address and registration hash: the queues that all images of that registration have.
+    fileprivate var registered: [String: [UInt64: [String: QueueData]]] = [:]
+    /// The topics that every image has had; nil before the first one.
+    fileprivate var inAll: Set<String>?
+    fileprivate var stale: Set<String> = []
+
+    /// Whether an image may have removed the topic from the group.
+    func mayHaveRemoved(_ topic: String) -> Bool { inAll?.contains(topic) == false }
+
+    /// Whether an image may have made the group's queues of the topic read-only.
+    func mayHaveClosed(_ topic: String) -> Bool { stale.contains(topic) }
+}
+
+extension BrokerGroup {
+    /// A copied master keeps its slave's topics out of the tables, and an image removes those that the master has not registered here.
+    func mayLack(_ topic: String, after images: ReceivedImages?) -> Bool {
+        topics[topic] == nil || images?.mayHaveRemoved(topic) == true && !isNamedByMaster(topic)
+    }
+}
+
+extension NameServerModel {
+    /// A peer has sent the node an image of a replica.
+    package mutating func note(_ image: PeerImage, of broker: ReplicaIdentity, registrationHash hash: UInt64) {
+        var known = images[broker.name] ?? ReceivedImages()
+        let earlier = known.registered[broker.address]?[hash]
+        known.registered[broker.address, default: [:]][hash] = image.registered.filter {
+            earlier?[$0.key] != nil || earlier == nil
+        }
+        // A slave's image removes nothing unless it has topics.
+        let topics = image.extra.union(image.registered.keys)
+        if broker.id == 0 || !topics.isEmpty { known.inAll = known.inAll?.intersection(topics) ?? topics }
+        known.stale.formUnion(image.stale)
+        images[broker.name] = known
+        for topic in image.registered.keys { note(broker.name, holds: topic) }
+    }
+
+    /// The copy that has a broker's id in its group.
+    func copy(inPlaceOf new: Registration) -> CopiedBroker? {
+        copies.first { $0.identity.name == new.name && $0.identity.id == new.id }
+    }
+
+    /// Checks a route against the image of a copied master. It must list the master's queues unless that is excluded, and even then
+    /// the node must not deny the topic.
+    ///
+    /// - Parameter parts: nil if the node has denied the topic.
+    func checkCopies(in parts: [String: RoutePart]?, of topic: String) throws(Complaint) {
+        guard !deletedTopics.contains(topic) else { return }
+        for copy in copies where copy.identity.id == 0 && (parts == nil || !copy.isExcluded) {
+            let (name, address) = (copy.identity.name, copy.identity.address)
+            guard let wanted = images[name]?.registered[address]?[copy.registrationHash]?[topic] else { continue }
+            guard let queues = parts?[name]?.queues, parts?[name]?.data?.brokerAddrs[0] == address else {
+                throw Complaint(
+                    "route of \(topic): lacks the learned \(copy.identity.label), whose image has the topic")
+            }
+            // An operator's change outlasts a second image of the same DataVersion.
+            let mayBeEdited = rules?.hearsay.wasAdded(topic, to: name) == true
+            if !mayBeEdited, Hearsay.withoutPermission(queues) != Hearsay.withoutPermission(wanted) {
+                throw Complaint("route of \(topic): \(name) has \(text(queues)), and its image \(text(wanted))")
+            }
+        }
+    }
+}
