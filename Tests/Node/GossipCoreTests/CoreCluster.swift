@@ -290,10 +290,10 @@ final class CoreCluster {
         var output = ByteWriter()
         switch try? GossipMessage.decode(frame) {
         case .hello(var hello):
-            hello.protocols = 1...6
+            hello.protocols = 1...7
             GossipMessage.hello(hello).encode(into: &output)
         case .helloAck(var answer):
-            answer.hello.protocols = 1...6
+            answer.hello.protocols = 1...7
             GossipMessage.helloAck(answer).encode(into: &output)
         default: return frame
         }

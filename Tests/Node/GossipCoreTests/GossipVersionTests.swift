@@ -15,7 +15,7 @@ struct GossipVersionTests {
         cluster.run(.seconds(600))
         #expect(cluster.nodes.map(\.events.count) == logged, "\(cluster.nodes.map { $0.events.map(\.text) })")
         #expect(cluster.nodes.allSatisfy { $0.core.peers[0].link == nil })
-        let sentence = "\(name) supports versions 1-6 of the gossip protocol, but \(new.name) uses version 8"
+        let sentence = "\(name) supports versions 1-7 of the gossip protocol, but \(new.name) uses version 8"
         #expect(new.events.count { $0.text.contains(sentence) } == 1 && new.core.peers[0].problem == sentence)
         #expect(old.events.contains { $0.text.contains("of the gossip protocol") })
 

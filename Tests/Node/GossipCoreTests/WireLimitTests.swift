@@ -176,6 +176,7 @@ struct WireLimitTests {
         Row("counter flag 2", .item, item(B.record(counter: [2, 0])), .value),
         Row("reason 4", .tombstones, B.list(1, of: B.tombstone(reason: 4)), .value),
         Row("entry flags 4", .handover, B.chunk(entries: B.list(1, of: B.entry(presence: 4))), .value),
+        Row("entry flags 128", .handover, B.chunk(entries: B.list(1, of: B.entry(presence: 128))), .value),
         Row("entry flags 1", .handover, B.chunk(entries: B.list(1, of: B.entry(presence: 1))), nil),
         Row("value flag 2", .operations, keyValue(B.keyValue(value: [2, 0])), .value),
         Row("write of nobody", .operations, keyValue(B.keyValue(node: B.text(0))), .value),

@@ -207,7 +207,6 @@ struct RandomMessages {
     mutating func handoverEntry() -> HandoverEntry {
         var record = probedRecord()
         if chance() { record.silence = .milliseconds(number(1_000_000)) }
-        if chance() { record.orderedTopics = (0..<number(3)).map { _ in word() } }
         return HandoverEntry(item: word(), record: record, origin: chance() ? text(1...WireLimits.nodeBytes) : nil)
     }
 

@@ -25,12 +25,12 @@ package enum GossipFrame {
     static let targetsVersion: UInt8 = 5
     /// Wiped brokers in handovers.
     static let wipesVersion: UInt8 = 6
-    /// Silent brokers and ordered topics in handovers.
+    /// Silent brokers in handovers.
     static let silenceVersion: UInt8 = 7
     /// Marks in images, and their digests.
     static let marksVersion: UInt8 = 8
     /// The version of the last release. A peer whose handshake does not name it is refused.
-    package static let oldestVersion: UInt8 = silenceVersion
+    package static let oldestVersion: UInt8 = marksVersion
     /// The version of the protocol.
     package static let newestVersion: UInt8 = marksVersion
     /// Bytes before the payload.

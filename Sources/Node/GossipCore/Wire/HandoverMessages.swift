@@ -5,11 +5,10 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 8 | item |
-/// | 1 | 1 when connected, plus 2 when learned, plus 16 with a probe target, plus 32 when wiped, plus 64 when silent, plus 128 with ordered topics |
+/// | 1 | 1 when connected, plus 2 when learned, plus 16 with a probe target, plus 32 when wiped, plus 64 when silent |
 /// | rest | `ReplicaRecord` |
 /// | text, 1 to 64 | only when learned: the node that told it to the sender |
 /// | varint | only when silent: for how long, in milliseconds, rounded up |
-/// | varint, 8 each | only with ordered topics: their hashes, 0 to 1,024 |
 ///
 /// Of a learned one both ages are the oldest that the last sign of life can be. They are no evidence.
 package struct HandoverEntry: Hashable, Sendable {
@@ -20,8 +19,7 @@ package struct HandoverEntry: Hashable, Sendable {
     /// Who told it to the sender; nil when the sender heard it itself.
     package var origin: String?
 
-    fileprivate static let (wipedFlag, silentFlag, orderedFlag): (UInt8, UInt8, UInt8) = (0x20, 0x40, 0x80)
-    fileprivate static let orderedLimit = 1_024
+    fileprivate static let (wipedFlag, silentFlag): (UInt8, UInt8) = (0x20, 0x40)
 
     /// Puts the parts together.
     package init(item: UInt64, record: ReplicaRecord, origin: String? = nil) {
@@ -32,14 +30,13 @@ package struct HandoverEntry: Hashable, Sendable {
 
     /// Bytes on the wire, exactly.
     package var encodedSize: Int {
-        let ordered = record.orderedTopics.map { WireSize.varint(UInt64($0.count)) + 8 * $0.count } ?? 0
         let optional = (origin.map(WireSize.text) ?? 0) + (record.silence.map(WireSize.span) ?? 0)
-        return 9 + record.encodedSize + optional + ordered
+        return 9 + record.encodedSize + optional
     }
 
     /// The lowest version byte of a frame that carries it.
     var version: UInt8 {
-        if record.silence != nil || record.orderedTopics != nil { return GossipFrame.silenceVersion }
+        if record.silence != nil { return GossipFrame.silenceVersion }
         if record.isWiped { return GossipFrame.wipesVersion }
         return record.probeTarget == nil ? GossipFrame.handoverVersion : GossipFrame.targetsVersion
     }
@@ -126,26 +123,21 @@ extension HandoverEntry: WireCodable {
     func encode(into output: inout ByteWriter) {
         output.append(bigEndian: item)
         var flags = record.flags | (record.isWiped ? Self.wipedFlag : 0)
-        flags |= (record.silence != nil ? Self.silentFlag : 0) | (record.orderedTopics != nil ? Self.orderedFlag : 0)
+        flags |= record.silence != nil ? Self.silentFlag : 0
         output.append((record.hearing.isConnected ? 1 : 0) | (origin != nil ? 2 : 0) | flags)
         record.encode(into: &output)
         if let origin { output.append(text: origin, atMost: WireLimits.nodeBytes, "origin") }
         if let silence = record.silence { output.append(span: silence) }
-        if let topics = record.orderedTopics {
-            output.append(words: topics, atMost: Self.orderedLimit, "ordered topics")
-        }
     }
 
     init(decoding reader: inout ByteReader) throws(GossipFormatError) {
         item = try reader.readWord("item")
         let flags = try reader.readByte("entry flags")
-        guard flags & 0x0C == 0 else { throw GossipFormatError(.value, "entry flags") }
+        guard flags & 0x8C == 0 else { throw GossipFormatError(.value, "entry flags") }
         record = try ReplicaRecord(decoding: &reader, isConnected: flags & 1 != 0, flags: flags)
         record.isWiped = flags & Self.wipedFlag != 0
         if flags & 2 != 0 { origin = try reader.readText(atMost: WireLimits.nodeBytes, atLeast: 1, "origin") }
         if flags & Self.silentFlag != 0 { record.silence = try reader.readSpan("silence") }
-        guard flags & Self.orderedFlag != 0 else { return }
-        record.orderedTopics = try reader.readWords(atMost: Self.orderedLimit, "ordered topics")
     }
 }
 

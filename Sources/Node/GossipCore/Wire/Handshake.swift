@@ -67,7 +67,7 @@ extension GossipMessage {
         package var clock: Instant
         /// Since the process started; whole milliseconds.
         package var uptime: Duration
-        /// The frame versions that the node reads. A peer may demand both 1 and `GossipFrame.oldestVersion` among them.
+        /// The frame versions that the node reads. A peer demands its own `GossipFrame.oldestVersion` among them, which is 7 in 0.11.0.
         package var protocols: ClosedRange<UInt8>
         /// What the node may do.
         package var mode: GossipMode

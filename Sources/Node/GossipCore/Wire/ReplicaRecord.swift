@@ -37,14 +37,9 @@ package struct ReplicaRecord: Hashable, Sendable {
         get { extras.silence }
         set { extras.silence = newValue }
     }
-    /// Hashes of topic names, which only protocol version 7 sends. They are not used.
-    var orderedTopics: [UInt64]? {
-        get { extras.orderedTopics }
-        set { extras.orderedTopics = newValue }
-    }
 
     private struct Extras: Hashable {
-        var probeTarget: ProbeEndpoint?, silence: Duration?, orderedTopics: [UInt64]?
+        var probeTarget: ProbeEndpoint?, silence: Duration?
     }
 
     /// At most one. An array takes 8 bytes in place, which keeps the memory bound of `GossipMessage.decode`.
