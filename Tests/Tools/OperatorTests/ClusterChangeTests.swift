@@ -19,18 +19,16 @@ import Testing
         #expect(ClusterChange([request]) == (excess == 0 ? .keyValues : .local))
     }
 
-    /// Node b is in mode protect and connected to a. As a node of 0.10.0 it reports nothing; nil if it cannot be asked.
-    @Test(arguments: [(#","replicates":["drains","kv"]"#, true), ("", false), (nil, false)] as [(String?, Bool)])
-    func keyValuesReachOnlyANodeThatReportsIt(report: String?, isReached: Bool) throws {
-        func node(_ name: String, _ members: String) throws -> Membership.Node {
-            var node = Membership.Node(address: Address(host: name, port: 1))
-            let text = #"{"node":"\#(name)","nodeNames":[]\#(members)}"#
-            node.introduction = try JSONDecoder().decode(type(of: node.introduction), from: Data(text.utf8))
-            return node
+    /// Node b is a peer of a, which has the change. It need not be asked itself.
+    @Test(arguments: [
+        ("protect", true, true), ("replicate", true, true), ("observe", true, false), ("protect", false, false),
+    ])
+    func aChangeReachesAConnectedPeerThatReplicates(mode: String, isConnected: Bool, isReached: Bool) throws {
+        var source = Membership.Node(address: Address(host: "a", port: 1))
+        let text = #"{"node":"a","nodeNames":[],"peers":[{"name":"b","connected":\#(isConnected),"mode":"\#(mode)"}]}"#
+        source.introduction = try JSONDecoder().decode(type(of: source.introduction), from: Data(text.utf8))
+        for change in [ClusterChange.keyValues, .drains] {
+            #expect(change.unreached(["b"], from: [source], found: []) == (isReached ? [] : ["b"]))
         }
-        let source = try node("a", #","peers":[{"name":"b","connected":true,"mode":"protect"}]"#)
-        let found = try report.map { [try node("b", $0)] } ?? []
-        #expect(ClusterChange.keyValues.unreached(["b"], from: [source], found: found) == (isReached ? [] : ["b"]))
-        #expect(ClusterChange.drains.unreached(["b"], from: [source], found: found).isEmpty)
     }
 }

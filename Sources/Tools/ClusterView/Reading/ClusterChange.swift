@@ -36,8 +36,10 @@ package enum ClusterChange: String, Sendable {
         }
     }
 
-    /// Whether the node reports that it replicates such changes; nil if it does not report that.
-    package func isReplicated(by node: Membership.Node) -> Bool? { node.introduction?.replicates?.contains(rawValue) }
+    /// Whether the node reports that it replicates such changes.
+    package func isReplicated(by node: Membership.Node) -> Bool {
+        node.introduction?.replicates?.contains(rawValue) == true
+    }
 
     /// Whether a node in this gossip mode can replicate such changes.
     package func isReplicated(inMode mode: String?) -> Bool {
@@ -55,9 +57,7 @@ package enum ClusterChange: String, Sendable {
             let links = sources.compactMap { $0.introduction?.peer(name) }
             // A node that is down gets the drains from its peers when it starts.
             if self == .drains, node?.failure != nil, !sources.isEmpty { return false }
-            guard links.contains(where: { $0.connected && isReplicated(inMode: $0.mode) }) else { return true }
-            // A node of 0.10.0 does not report what it copies. That is always the drains, but by default no key-values.
-            return !(node.flatMap(isReplicated(by:)) ?? (self == .drains))
+            return !links.contains { $0.connected && isReplicated(inMode: $0.mode) }
         }
     }
 }
