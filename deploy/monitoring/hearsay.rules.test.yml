@@ -875,10 +875,6 @@ tests:
   - name: two teams have an outage each
     interval: 10s
     input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
-        values: 1x30
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
         values: 0 1x4 2x4 0x5
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
@@ -922,12 +918,6 @@ tests:
   - name: nodes differ in the labels of one outage, and the node with all labels stops reporting it
     interval: 10s
     input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
-        values: 1x30
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-3"}
-        values: 1x30
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
         values: 0 1x20
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
@@ -956,10 +946,6 @@ tests:
   - name: labels that arrive later neither delay nor repeat a page
     interval: 10s
     input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
-        values: 1x30
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
         values: 0 1x20
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
@@ -980,10 +966,6 @@ tests:
   - name: only a restarted node is asked for the topic, and another node knows the RocketMQ cluster
     interval: 10s
     input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
-        values: 1x30
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
         values: 0 1x9
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
@@ -1000,10 +982,6 @@ tests:
   - name: an outage in a view does not hide a later one at the main port
     interval: 10s
     input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
-        values: 1x30
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
         values: 1x10
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
@@ -1022,44 +1000,9 @@ tests:
         exp_samples:
           - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", view="outside"}', value: 1}
           - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
-  - name: with a node of 0.10.0, an outage pages once and without names, until that node is upgraded
-    interval: 10s
-    input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
-        values: _x11 1x9
-      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
-        values: 0 1x20
-      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
-        values: 0x4 1x3 stale _ 0x9
-      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d",rocketmq_cluster="Shop"}
-        values: _ 1x20
-    promql_expr_test:
-      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
-        eval_time: 20s
-        exp_samples: []
-      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
-        eval_time: 30s
-        exp_samples:
-          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical"}', value: 1}
-      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
-        eval_time: 70s
-        exp_samples:
-          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical"}', value: 1}
-      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
-        eval_time: 100s
-        exp_samples:
-          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical"}', value: 1}
-      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
-        eval_time: 130s
-        exp_samples:
-          - {labels: '{alertname="HearsayTopicsUnwritable", severity="critical", topic="Search", broker="shop-d", rocketmq_cluster="Shop"}', value: 1}
   - name: topics beyond the limit share one alert
     interval: 10s
     input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
         values: 0 5000x9
       - series: hearsay_finding{job="hearsay",instance="ns-1",problem="topicOutage",level="critical",subject="shop-d",topic="Search",broker="shop-d",rocketmq_cluster="Shop"}
@@ -1078,10 +1021,6 @@ tests:
   - name: an outage that a node counts but does not name pages too
     interval: 10s
     input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
-        values: 1x30
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-1"}
         values: 0 1x9
       - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
@@ -1097,10 +1036,6 @@ tests:
   - name: a critical problem names its subject, unless it is beyond the limit
     interval: 10s
     input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-2"}
-        values: 1x30
       - series: hearsay_critical_problems{job="hearsay",instance="ns-1",problem="sharedAddress"}
         values: 0 1x9
       - series: hearsay_critical_problems{job="hearsay",instance="ns-2",problem="sharedAddress"}
@@ -1127,28 +1062,6 @@ tests:
         exp_samples:
           - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="sharedAddress", subject="10.0.0.5:10911"}', value: 1}
           - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="addressClash"}', value: 1}
-  - name: with a node of 0.10.0, a critical problem pages once
-    interval: 10s
-    input_series:
-      - series: hearsay_config_last_reload_successful{job="hearsay",instance="ns-1"}
-        values: 1x30
-      - series: hearsay_unwritable_topics{job="hearsay",instance="ns-2"}
-        values: 0x10
-      - series: hearsay_critical_problems{job="hearsay",instance="ns-1",problem="sharedAddress"}
-        values: 0 1x9
-      - series: hearsay_critical_problems{job="hearsay",instance="ns-2",problem="sharedAddress"}
-        values: 0 0 1x8
-      - series: hearsay_finding{job="hearsay",instance="ns-1",problem="sharedAddress",level="critical",subject="10.0.0.5:10911"}
-        values: _ 1x9
-    promql_expr_test:
-      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
-        eval_time: 30s
-        exp_samples:
-          - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="sharedAddress"}', value: 1}
-      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
-        eval_time: 90s
-        exp_samples:
-          - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="sharedAddress"}', value: 1}
   - name: a broker keeps its RocketMQ cluster when the node that knows it restarts
     interval: 10s
     input_series:

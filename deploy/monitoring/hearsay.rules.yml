@@ -172,25 +172,16 @@ groups:
         expr: >-
           group by (job, cluster, namespace, service, topic, view, broker, rocketmq_cluster) (hearsay_finding{problem="topicOutage",level="critical",topic!=""}
           or label_replace(hearsay_finding{problem="viewOutage",level="critical",topic!=""}, "view", "$1", "subject", "(.*)"))
-      # The clusters with a node of 0.10.0, which counts its problems but does not name them. Nothing shows whether it counts
-      # the faults that the other nodes name, so these clusters get only the alerts without names.
-      - record: cluster:hearsay_nodes_without_findings:count
-        expr: >-
-          count by (job, cluster, namespace, service) (last_over_time(hearsay_unwritable_topics[2m])
-          unless on (job, cluster, namespace, service, instance) last_over_time(hearsay_config_last_reload_successful[2m])
-          unless on (job, cluster, namespace, service, instance) last_over_time(hearsay_finding[2m]))
       # One alert for each topic that a node names, and one without a topic for all the others.
       - alert: HearsayTopicsUnwritable
         expr: >-
           topk by (job, cluster, namespace, service, topic, view) (1,
           4 * group by (job, cluster, namespace, service, topic, view, broker, rocketmq_cluster) (ALERTS{alertname="HearsayTopicsUnwritable"} and on (job, cluster, namespace, service, topic, view) topic:hearsay_outage:reported)
-          or (3 * topic:hearsay_outage:reported{rocketmq_cluster!=""}
+          or 3 * topic:hearsay_outage:reported{rocketmq_cluster!=""}
           or 2 * topic:hearsay_outage:reported{rocketmq_cluster=""} * on (job, cluster, namespace, service, broker) group_left (rocketmq_cluster) broker:hearsay_problem:chosen
           or 1 * topic:hearsay_outage:reported)
-          unless on (job, cluster, namespace, service) cluster:hearsay_nodes_without_findings:count)
           or max by (job, cluster, namespace, service) (hearsay_unwritable_topics) > 0 and on (job, cluster, namespace, service) (
-          cluster:hearsay_nodes_without_findings:count
-          or hearsay_findings_omitted{problem=~"topicOutage|viewOutage"} > 0
+          hearsay_findings_omitted{problem=~"topicOutage|viewOutage"} > 0
           or hearsay_unwritable_topics > 0 unless on (job, cluster, namespace, service, instance) hearsay_finding{problem=~"topicOutage|viewOutage",level="critical",topic!=""})
         for: 15s
         labels:
@@ -207,11 +198,9 @@ groups:
         expr: >-
           topk by (job, cluster, namespace, service, problem, subject) (1,
           3 * group by (job, cluster, namespace, service, problem, subject, broker, rocketmq_cluster) (ALERTS{alertname="HearsayCriticalProblem"} and on (job, cluster, namespace, service, problem, subject) hearsay_finding{level="critical"})
-          or (2 * group by (job, cluster, namespace, service, problem, subject, broker, rocketmq_cluster) (hearsay_finding{level="critical",rocketmq_cluster!=""})
+          or 2 * group by (job, cluster, namespace, service, problem, subject, broker, rocketmq_cluster) (hearsay_finding{level="critical",rocketmq_cluster!=""})
           or group by (job, cluster, namespace, service, problem, subject, broker) (hearsay_finding{level="critical"}))
-          unless on (job, cluster, namespace, service) cluster:hearsay_nodes_without_findings:count)
           and on (job, cluster, namespace, service, problem) hearsay_critical_problems{problem!~"topicOutage|contested"} > 0
-          or max by (job, cluster, namespace, service, problem) (hearsay_critical_problems{problem!~"topicOutage|contested"}) > 0 and on (job, cluster, namespace, service) cluster:hearsay_nodes_without_findings:count
           or max by (job, cluster, namespace, service, problem) (hearsay_critical_problems{problem!~"topicOutage|contested"} > 0
           unless on (job, cluster, namespace, service, instance, problem) (hearsay_finding{level="critical"} unless on (job, cluster, namespace, service, instance, problem) hearsay_findings_omitted > 0))
         for: 15s
