@@ -128,11 +128,9 @@ import Testing
         try rotateKeys(mode: mode, thenStarting: [ProductsDirectory.executable("hearsay")])
     }
 
-    /// This build runs between two releases, so that each of them finds the files of this build.
     @Test(.slow, .needsReleases, arguments: ["protect", "replicate"])
-    func earlierReleasesJoinAfterAKeyRotation(mode: String) throws {
-        let programs = try Release.all.flatMap { [try $0.executable(), ProductsDirectory.executable("hearsay")] }
-        try rotateKeys(mode: mode, thenStarting: programs.dropLast())
+    func thePreviousReleaseJoinsAfterAKeyRotation(mode: String) throws {
+        try rotateKeys(mode: mode, thenStarting: [Release.previous().executable()])
     }
 
     /// The procedure of docs/operations.md. ns-3 has the broker only through its peers all the while: leased in protect, and

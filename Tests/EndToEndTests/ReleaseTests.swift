@@ -11,8 +11,10 @@ import Testing
         for name in names.map({ $0 + Release.archiveSuffix }) + ["hearsay-1234567-riscv64.tar.xz", "notes.txt"] {
             try directory.write("", to: name)
         }
+        mkdir(directory.file("older"), 0o755)
+        try directory.write("", to: "older/hearsay-17da339" + Release.archiveSuffix)
         let found = Release.find(at: directory.path).map(\.testDescription)
-        #expect(found == ["hearsay-4d5607c", "hearsay-542e848", "hearsay-e762a6d"])
+        #expect(found == ["hearsay-4d5607c", "hearsay-542e848", "hearsay-e762a6d", "hearsay-17da339"])
     }
 
     @Test func theNewestHasTheHighestVersion() throws {

@@ -18,7 +18,7 @@ enum Release: Hashable, CustomTestStringConvertible {
     static let archiveSuffix = "-aarch64.tar.xz"
     #endif
 
-    /// The archives in a directory, sorted by name, or else the program at the path. This build is never among them.
+    /// The archives in a directory and then those in its `older`, sorted by name, or else the program at the path. This build is never among them.
     static func find(at given: String?) -> [Release] {
         guard let given, !given.isEmpty else { return [] }
         let path = URL(fileURLWithPath: given).path
@@ -30,7 +30,7 @@ enum Release: Hashable, CustomTestStringConvertible {
         return names.filter {
             $0.hasPrefix("hearsay-") && !$0.hasPrefix("hearsay-bench-") && $0.hasSuffix(archiveSuffix)
         }
-        .sorted().map { .archive("\(path)/\($0)") }
+        .sorted().map { .archive("\(path)/\($0)") } + (names.contains("older") ? find(at: "\(path)/older") : [])
     }
 
     private static func resolved(_ path: String) -> String { (path as NSString).resolvingSymlinksInPath }
@@ -71,6 +71,9 @@ extension Release {
         _ = try process.waitForExit()
         return process.outputLines.joined().split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
     }
+
+    /// The release before this build, which is the only one that it gossips with.
+    static func previous() throws -> Release { try #require(try newest(of: all)) }
 
     /// The one with the highest version. The names of archives have no order.
     static func newest(of releases: [Release]) throws -> Release? {

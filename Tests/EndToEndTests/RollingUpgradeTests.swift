@@ -1,6 +1,6 @@
 // An upgrade without anybody noticing: three nodes are replaced one after the other under client load.
 //
-// From every earlier release to this build, and back to the newest one (ReleasedProgram.swift).
+// From the previous release to this build, and back (ReleasedProgram.swift).
 
 import TestSupport
 import TestTraits
@@ -18,13 +18,13 @@ import class Foundation.Thread
         case back
     }
 
-    @Test(arguments: Release.all) func everyReleaseIsUpgradedWithGossip(_ release: Release) throws {
-        try replaceAllNodes(release, mode: "protect", .forth)
+    @Test func thePreviousReleaseIsUpgradedWithGossip() throws {
+        try replaceAllNodes(.previous(), mode: "protect", .forth)
     }
 
     @Test(arguments: [("protect", Way.back), ("off", .forth), ("off", .back)])
-    func theNewestReleaseIsReplacedInEveryOtherWay(mode: String, way: Way) throws {
-        try replaceAllNodes(try #require(try Release.newest(of: Release.all)), mode: mode, way)
+    func thePreviousReleaseIsReplacedInEveryOtherWay(mode: String, way: Way) throws {
+        try replaceAllNodes(.previous(), mode: mode, way)
     }
 
     /// Without gossip a new node knows nothing before the brokers' next registrations: RocketMQ's own setting keeps it from

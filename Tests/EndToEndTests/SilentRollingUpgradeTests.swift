@@ -2,7 +2,7 @@ import TestSupport
 import TestTraits
 import Testing
 
-/// Replaces nodes of the newest release while a master is paused, as docs/operations.md describes it.
+/// Replaces nodes of the previous release while a master is paused, as docs/operations.md describes it.
 ///
 /// broker-a stays healthy, and broker-b falls silent. Both have `orders`, and only broker-b has `payments`.
 @Suite(.slow, .ownThread, .needsReleases) struct SilentRollingUpgradeTests {
@@ -20,8 +20,7 @@ import Testing
     private let cluster: GossipCluster
 
     init() throws {
-        let release = try #require(try Release.newest(of: Release.all))
-        released = try release.executable()
+        released = try Release.previous().executable()
         // No silence here lasts until the timeout. So whatever a node lacks, it has lost by its restart.
         cluster = try GossipCluster(
             GossipCluster.Plan(
