@@ -6,7 +6,7 @@ import ProblemCatalogue
 package struct NodeFinding: Codable, Hashable, Sendable {
     /// The problem, its subject, and the parameters that are not made from the lists below.
     package var head: Statement
-    /// How long it has lasted; nil only in the status of a node of 0.10.0.
+    /// How long it has lasted; nil only until the node adds it to its list.
     package var sinceMillis: Int64?
     /// The level, if the circumstances make it lower than that of the problem.
     package var reducedLevel: Problem.Level?
@@ -99,22 +99,6 @@ package struct FindingList: Codable, Hashable, Sendable {
 }
 
 // MARK: From the facts of a status
-
-extension NodeStatus {
-    /// The node's findings. A node of 0.10.0 sends only the facts, from which they follow in the same way.
-    package var allFindings: [NodeFinding] {
-        if let openFindings { return openFindings.items }
-        var found = (findings ?? []).compactMap { finding in
-            Statement(parameters: finding.parameters).map { NodeFinding($0, sinceMillis: finding.sinceMillis) }
-        }
-        found += ((topics?.outages ?? []) + (topics?.partialOutages ?? []).filter(\.isOfDroppedTopics)).map(\.finding)
-        found += (drained ?? []).map(\.finding) + obstacles.compactMap(\.finding)
-        found += (wiped ?? []).map { NodeFinding(.wiped, broker: $0) }
-        found += (views ?? []).flatMap { view in view.faults + [view.outage?.finding(view: view.name)].compactMap { $0 }
-        }
-        return found + (brokenOrders ?? []).map(\.finding) + (missingTopics ?? []).map(\.finding)
-    }
-}
 
 extension TopicReport.Outage {
     /// Whether it is a finding as a partial outage. A master that has failed has a finding of its own.

@@ -217,17 +217,6 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         package init(topic: String, missing: [String]) { (self.topic, self.missing) = (topic, missing) }
     }
 
-    /// A finding that follows from no other member. Only tools of 0.10.0 need it, because `openFindings` has it too.
-    package struct Finding: Codable, Hashable, Sendable {
-        /// See `Statement.parameters`.
-        package var parameters: [String: String]
-        package var sinceMillis: Int64?
-
-        package init(_ statement: Statement, sinceMillis: Int64? = nil) {
-            (parameters, self.sinceMillis) = (statement.parameters, sinceMillis)
-        }
-    }
-
     package var node: String
     package var software: String
     package var commit: String?
@@ -255,9 +244,8 @@ package struct NodeStatus: Codable, Hashable, Sendable {
     package var settings: [Setting]?
     package var missingTopics: [MissingTopic]?
     package var brokenOrders: [BrokenOrder]?
-    package var findings: [Finding]?
-    /// Read it through `allFindings`.
-    package var openFindings: FindingList?
+    /// A status without this member cannot be read, because it would look like that of a node without problems.
+    package var openFindings = FindingList(items: [])
     package var topics: TopicReport?
     /// The number of topics with a route, including those of learned brokers; nil if it equals `totals.topics`.
     package var servedTopics: Int?

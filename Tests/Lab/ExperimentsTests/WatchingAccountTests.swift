@@ -17,7 +17,7 @@ import Testing
         let status = """
             {"node":"ns-1","software":"hearsay","uptimeMillis":1,"wallMillis":1,"totals":{"brokers":1,"groups":1,
             "topics":\(topics),"clusters":1},"counters":{"requests":1,"registrations":1,"heartbeats":1,"lookups":1,
-            "lookupMisses":0},"brokers":[\(brokers.joined(separator: ","))],"obstacles":[],"events":[],"lastEventSequence":0}
+            "lookupMisses":0},"brokers":[\(brokers.joined(separator: ","))],"obstacles":[],"openFindings":[],"events":[],"lastEventSequence":0}
             """
         var reading = NodeReading(name: "ns-1", address: Address(host: "10.0.0.1", port: 9_876))
         reading.status = try JSONDecoder().decode(NodeStatus.self, from: Data(status.utf8))

@@ -51,7 +51,7 @@ private final class ScriptedNode: RemotingServerHandler {
             {"node":"ns-1","software":"test","uptimeMillis":\(uptime),"wallMillis":0,\
             "totals":{"brokers":0,"groups":0,"topics":0,"clusters":0},\
             "counters":{"requests":1,"registrations":2,"heartbeats":3,"lookups":4,"lookupMisses":5},\
-            "brokers":[],"obstacles":[],"events":[\(told.joined(separator: ","))],"lastEventSequence":\(events.count)}
+            "brokers":[],"obstacles":[],"openFindings":[],"events":[\(told.joined(separator: ","))],"lastEventSequence":\(events.count)}
             """
         peer.send(.response(to: command, code: 0, body: Array(body.utf8)))
     }

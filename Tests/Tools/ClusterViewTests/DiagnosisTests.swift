@@ -20,6 +20,8 @@ import Testing
         let outages = outage.map { [TopicReport.Outage($0, broker: "a", topics: ["T"], count: 1, sinceMillis: 5)] }
         status.topics = TopicReport(inUse: [], inUseCount: 0, outages: outages, deleted: [:], digests: [])
         change(&status)
+        status.openFindings = FindingList(
+            items: (status.topics?.outages ?? []).map(\.finding) + (status.brokenOrders ?? []).map(\.finding))
         reading.status = status
         return reading
     }

@@ -113,21 +113,6 @@ import Testing
         #expect(lines([dropped]).count == count)
     }
 
-    @Test(arguments: [
-        ("keyValueChanged", "configuration shop/a set b deleted, replicated from ns-2", ["key": "shop/a set b"]),
-        ("keyValueChanged", "configuration shop/colour set by request", ["key": "shop/colour"]),
-        ("keyValueChanged", "a drained by request", [:]),
-        ("topicDeleted", "topic T deleted from 2 learned broker groups by request", ["topic": "T"]),
-        ("writePermissionWiped", "write permission wiped on 18 topics of a by request", ["group": "a"]),
-        ("learnedDropped", "a:0, learned from ns-2, now registers with this node", ["sentence": "learnedRegistered"]),
-    ])
-    func theStatusOfTheLastReleaseHasOnlyTexts(kind: String, text: String, facts: [String: String]) {
-        var event = event(1, at: 1, kind, text: text).event
-        #expect(event.facts == facts)
-        event.parameters = ["sentence": "other"]
-        #expect(event.facts == event.parameters)
-    }
-
     private func outage(
         at node: Int, _ broker: String, _ topics: String, _ problem: Problem = .topicOutage, number: Int = 1,
         ends: Bool = false

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import ProblemCatalogue
 import Testing
 
 @testable import ClusterView
@@ -28,8 +29,9 @@ import Testing
 
     @Test func groupsShareALineOnlyWithTheSameNodes() {
         var nodes = [ours(1, masters), ours(2, masters)]
-        nodes[0].status?.wiped = ["a", "b", "c"]
-        nodes[1].status?.wiped = ["c"]
+        for (index, wiped) in [["a", "b", "c"], ["c"]].enumerated() {
+            nodes[index].status?.openFindings = FindingList(items: wiped.map { NodeFinding(.wiped, broker: $0) })
+        }
         let lines = ClusterStatus(cluster: "", nodes).problemGroups
         #expect(lines.map(\.members) == [["a", "b"], ["c"]])
         #expect(lines.first?.headline == "the write permission of 2 broker groups is wiped at ns-1 only")
@@ -43,6 +45,8 @@ import Testing
         node.status?.obstacles = excludes ? [GroupObstacle("b", .excluded)] : []
         node.status?.topics = try decoded(
             #"{\#(report)"inUse":[],"inUseCount":0,"digests":[{"broker":"b","digest":\#(digest),"sinceMillis":1}]}"#)
+        let outages = (node.status?.topics?.outages ?? []) + (node.status?.topics?.partialOutages ?? [])
+        node.status?.openFindings = FindingList(items: outages.map(\.finding))
         return node
     }
 

@@ -45,7 +45,7 @@ import Testing
                 "brokers":[{"cluster":"DefaultCluster","name":"broker-a","id":0,"address":"127.0.0.2:34911","ageMillis":7,\
                 "registrationAgeMillis":8,"timeoutMillis":120000,"topics":9,"dataVersion":{},"connected":true}],\
                 "events":[{"sequence":1,"wallMillis":4000,"kind":"expired","broker":"b","id":2,"text":"b:2 expired"}],\
-                "obstacles":[],"lastEventSequence":1}
+                "obstacles":[],"openFindings":[],"lastEventSequence":1}
                 """)
         stage.servers[0].answer(RequestCode.getGossipStatus, with: #"{"mode":"observe","state":"ready"}"#)
         let node = try read(stage)[0]
@@ -55,6 +55,21 @@ import Testing
         #expect(node.status?.brokers[0].connected == true)
         let gone = node.lastEvent(of: ReplicaKey(name: "b", id: 2), ["expired"])
         #expect(gone?.ago == 5_000 && gone?.event.text == "b:2 expired")
+    }
+
+    /// Such a node must not pass for one without problems.
+    @Test func aStatusWithoutFindingsIsNotRead() throws {
+        let stage = try Stage(1)
+        stage.servers[0].answer(
+            RequestCode.getNodeStatus,
+            with: """
+                {"node":"ns-1","software":"hearsay 0.10.0","uptimeMillis":5,"wallMillis":9000,\
+                "totals":{"brokers":0,"groups":0,"topics":0,"clusters":0},\
+                "counters":{"requests":1,"registrations":2,"heartbeats":3,"lookups":4,"lookupMisses":5},\
+                "brokers":[],"events":[],"obstacles":[],"lastEventSequence":0}
+                """)
+        let node = try read(stage)[0]
+        #expect(node.status == nil && node.notes.contains("its status cannot be read; upgrade this node"))
     }
 
     /// By address alone nodes are called as they call themselves, which is how their peers speak of them.
@@ -67,7 +82,7 @@ import Testing
                     with: """
                         {"node":"\(name)","software":"hearsay 9","uptimeMillis":5,"wallMillis":9000,\
                         "totals":{"brokers":0,"groups":0,"topics":0,"clusters":0},"counters":{"requests":1,"registrations":2,\
-                        "heartbeats":3,"lookups":4,"lookupMisses":5},"brokers":[],"events":[],"obstacles":[],"lastEventSequence":0}
+                        "heartbeats":3,"lookups":4,"lookupMisses":5},"brokers":[],"events":[],"obstacles":[],"openFindings":[],"lastEventSequence":0}
                         """)
             }
             let nodes = stage.servers.map { ($0.address.description, $0.address) }

@@ -55,7 +55,8 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
     }
 
     @Test func aTopicDeletedAtOneNode() {
-        let deletion = event(1, "topicDeleted", text: "topic T deleted from 1 broker groups by request", ago: 12_000)
+        var deletion = event(1, "topicDeleted", text: "any words", ago: 12_000)
+        deletion.parameters = ["sentence": "topicDeleted", "topic": "T", "groups": "1"]
         let nodes = [ours(1, both), ours(2, both, events: [deletion])]
         let full = queues(["a": (8, 8, 6)])
         let found = rows(nodes, ["T": [full, .none], "Tea": [.none, full]])
@@ -66,9 +67,9 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
 
     @Test func aWipingTellsSinceWhen() {
         func told(_ verb: String, _ broker: String, ago: Int64) -> NodeEvent {
-            event(
-                UInt64(ago), "writePermission\(verb)",
-                text: "write permission \(verb.lowercased()) on 1 topics of \(broker) by request", ago: ago)
+            var change = event(UInt64(ago), "writePermission\(verb)", text: "any words", ago: ago)
+            change.parameters = ["group": broker]
+            return change
         }
         var nodes = [
             ours(1, both, events: [told("Added", "a", ago: 9_000), told("Added", "aa", ago: 1)]),

@@ -68,7 +68,8 @@ import Testing
         let readings = try ["", #","changedIDs":["b"]"#, #","changedIDs":["a","b"]"#].enumerated().map { index, more in
             let json = #"{"name":"v","port":1,"rules":"","unmapped":[],"clashes":[]\#(more)}"#
             var reading = ours(index + 1, [])
-            reading.status?.views = [try JSONDecoder().decode(NodeStatus.View.self, from: Data(json.utf8))]
+            let view = try JSONDecoder().decode(NodeStatus.View.self, from: Data(json.utf8))
+            reading.status?.openFindings = FindingList(items: view.faults)
             return reading
         }
         #expect(ClusterJudgement(ClusterModel(cluster: "", readings: [readings[0]])).merged.isEmpty)

@@ -17,8 +17,9 @@ import Testing
         }
         change(&routes[1])
         let obstacles = (problems?.isEmpty ?? true ? "" : ",") + #""obstacles":[]"#
+        let findings = problems?.contains(#""openFindings""#) == true ? "" : #""openFindings":[],"#
         let status = """
-            {"node":"n","software":"hearsay","uptimeMillis":900000,"wallMillis":1,"events":[],"lastEventSequence":0,
+            {\(findings)"node":"n","software":"hearsay","uptimeMillis":900000,"wallMillis":1,"events":[],"lastEventSequence":0,
             "totals":{"brokers":1,"groups":1,"topics":1,"clusters":1},
             "counters":{"requests":0,"registrations":0,"heartbeats":0,"lookups":0,"lookupMisses":0},
             "brokers":[{"cluster":"C","name":"a","id":0,"address":"10.0.0.1:9876","ageMillis":0,"registrationAgeMillis":0,
@@ -33,22 +34,33 @@ import Testing
         return server
     }
 
+    /// The member `openFindings` with one finding. `members` is a list in JSON.
+    private static func finding(_ head: String, members: String = "[]", _ more: String = #""topics":[],"topicCount":0"#)
+        -> String
+    {
+        #""openFindings":[{"head":{\#(head)},"members":\#(members),\#(more)}]"#
+    }
+
     private static func view(port: Int, _ members: String) -> String {
-        #""views":[{"name":"v","port":\#(port),"rules":"","unmapped":[],"isAsked":true,\#(members)}]"#
+        #""views":[{"name":"v","port":\#(port),"rules":"","unmapped":[],"isAsked":true,\#(members)}],"#
     }
 
     private static let clashes = AddressView.clashes(["a:0", "c:0"].map { ($0, Address(host: "h", port: 1)) })
+    private static let clash = finding(#""problem":"addressClash","subject":"v""#, members: "\(clashes)")
     private static let problems: [(String, Bool, String)] = [
         (#""contested":[{"name":"a","id":0,"sinceMillis":1,"addresses":["x:1","y:1"]}]"#, true, "brokerRole=SLAVE"),
+        (finding(#""problem":"sharedAddress","subject":"10.0.0.1:9876","brokers":"a:0, c:0""#), true, "a:0 and c:0"),
+        (view(port: 9_876, #""clashes":\#(clashes)"#) + clash, true, "view v"),
         (
-            #""findings":[{"parameters":{"problem":"sharedAddress","subject":"10.0.0.1:9876","brokers":"a:0, c:0"}}]"#,
-            true, "a:0 and c:0"
+            view(port: 9_876, #""clashes":[],"changedIDs":["a"]"#)
+                + finding(#""problem":"changedBrokerID","subject":"v""#, members: #"["a"]"#), true, "view v"
         ),
-        (view(port: 9_876, #""clashes":\#(clashes)"#), true, "view v"),
-        (view(port: 9_876, #""clashes":[],"changedIDs":["a"]"#), true, "view v"),
-        (view(port: 19_876, #""clashes":\#(clashes)"#), false, "10% full\n"),
+        (view(port: 19_876, #""clashes":\#(clashes)"#) + clash, false, "10% full\n"),
         (
-            #""obstacles":[{"broker":"a","kind":"masterFailed"}],"topics":{"inUse":[],"inUseCount":0,"digests":[],"outages":[{"problem":"unreachableTopics","broker":"a","topics":["Orders"],"count":1}]}"#,
+            #""obstacles":[{"broker":"a","kind":"masterFailed"}],"topics":{"inUse":[],"inUseCount":0,"digests":[],"outages":[{"problem":"unreachableTopics","broker":"a","topics":["Orders"],"count":1}]},"#
+                + finding(
+                    #""problem":"unreachableTopics","subject":"a""#, #""broker":"a","topics":["Orders"],"topicCount":1"#
+                ),
             false, "a NameServer reports that 1 topic"
         ),
     ]

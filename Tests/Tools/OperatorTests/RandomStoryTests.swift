@@ -56,7 +56,6 @@ import Testing
                 )
                 return
             }
-            #expect(Self.findingsFromFacts(of: model) == model.findings.map(\.text), "seed \(seed)")
             let blame = story.blame
             let wrong =
                 blame.settledMistakes(in: model) + (isPlanned && wasSound ? blame.alarms(in: model, since: start) : [])
@@ -66,13 +65,6 @@ import Testing
             }
             story.checkSendingDoctor()
         }
-    }
-
-    /// The findings if the nodes send no list, as those of 0.10.0.
-    private static func findingsFromFacts(of model: ClusterModel) -> [String] {
-        var readings = model.nodes.map(\.reading)
-        for index in readings.indices { readings[index].status?.openFindings = nil }
-        return ClusterModel(cluster: "", readings: readings).findings.map(\.text)
     }
 }
 

@@ -100,7 +100,7 @@ import TopicCreation
     /// With `deleteTopicWithBrokerRegistration`, a node goes on reporting the state `dropped` after the deletion.
     @Test func aDroppedTopicIsNewAfterItsDeletion() throws {
         let status = """
-            {"node":"ns-2","software":"hearsay","uptimeMillis":1,"wallMillis":1,"brokers":[],"obstacles":[],"events":[],"lastEventSequence":0,
+            {"node":"ns-2","software":"hearsay","uptimeMillis":1,"wallMillis":1,"brokers":[],"obstacles":[],"openFindings":[],"events":[],"lastEventSequence":0,
             "totals":{"brokers":2,"groups":2,"topics":0,"clusters":1},
             "counters":{"requests":0,"registrations":0,"heartbeats":0,"lookups":0,"lookupMisses":0},
             "topics":{"inUse":[],"inUseCount":0,"digests":[],"deleted":{"T":1}}}

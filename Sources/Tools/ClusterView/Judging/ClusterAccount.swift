@@ -99,7 +99,7 @@ struct ClusterAccount: Sendable {
         for event in status.events where event.sequence ?? 0 > before?.lastEventSequence ?? 0 {
             let record = ClusterHistory.Event(
                 wallMillis: event.wallMillis, nodes: [name], kind: event.kind, broker: event.broker, id: event.id,
-                text: event.text, parameters: event.facts)
+                text: event.text, parameters: event.parameters ?? [:])
             fresh.append(
                 .init(seenAt: WallTime(milliseconds: event.wallMillis), "\(name) \(event.text)", records: [record]))
         }

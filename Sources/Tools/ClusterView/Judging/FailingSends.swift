@@ -41,9 +41,8 @@ struct FailingSends {
         let whole = (node.status?.topics?.outages ?? []).filter {
             $0.problem.problem == .unreachableTopics || $0.problem.problem == .unregisteredTopics && $0.unrouted == nil
         }
-        // A drained group gets no sends for the topics that it has lost. Nodes of 0.10.0 do not report `isClosed`.
         let partial = (node.status?.topics?.partialOutages ?? []).filter {
-            $0.problem.problem != .droppedTopics || $0.isClosed != true && node.status?.drain(of: $0.broker) == nil
+            $0.problem.problem != .droppedTopics || $0.isClosed != true
         }
         let outages = whole.map { ($0, $0.topics) } + partial.map { ($0, []) }
         let ports = node.obstacles.filter { $0.obstacle == .masterFailed && !diagnosis.refutes($0, at: node.name) }

@@ -10,7 +10,7 @@ extension ClusterJudgement {
         return gossiping.compactMap { reading in
             guard reading.gossip?.peers.isEmpty == true, let status = reading.status,
                 status.uptimeMillis >= Waits.connectingMillis,
-                !status.allFindings.contains(where: { $0.problem == .noPeers })
+                !status.openFindings.items.contains(where: { $0.problem == .noPeers })
             else { return nil }
             return ClusterFinding(Statement(.noPeers, reading.name))
         }

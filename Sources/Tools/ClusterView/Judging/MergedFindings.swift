@@ -12,7 +12,7 @@ struct FindingReport {
     /// The lists of all nodes. A node that is the subject gets the name by which it was asked.
     static func all(of readings: [NodeReading]) -> [FindingReport] {
         readings.flatMap { reading in
-            (reading.status?.allFindings ?? []).compactMap { finding in
+            (reading.status?.openFindings.items ?? []).compactMap { finding in
                 // A node that is still warming up lacks brokers anyway.
                 if finding.problem == .orderedTopic, reading.gossip?.state == .warming { return nil }
                 var finding = finding

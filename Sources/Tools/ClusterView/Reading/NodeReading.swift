@@ -143,7 +143,8 @@ package struct NodeReading: Sendable {
 
     /// How long ago the node's latest event of a kind was whose parameters fit; nil when the node remembers none.
     func lastChange(_ kind: EventKind, _ fits: ([String: String]) -> Bool) -> Int64? {
-        guard let status, let event = status.events.last(where: { $0.kind == kind && fits($0.facts) }) else {
+        guard let status, let event = status.events.last(where: { $0.kind == kind && fits($0.parameters ?? [:]) })
+        else {
             return nil
         }
         return max(0, status.wallMillis - event.wallMillis)
