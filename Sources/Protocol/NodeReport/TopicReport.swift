@@ -44,6 +44,8 @@ package struct TopicReport: Codable, Hashable, Sendable {
         package var digest: Int64
         /// Since it last changed.
         package var sinceMillis: Int64
+        /// The hash without the topics that the master no longer registers. Nil if there are none, and in release 0.11.0.
+        package var registered: Int64?
     }
 
     /// The topics of a group that the request has named.

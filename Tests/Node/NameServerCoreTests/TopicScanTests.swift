@@ -117,15 +117,18 @@ import Testing
         compare("the shared topics", scan.shared.clusters, full.shared.clusters)
         // The tables keep their sums by differences. These are computed from all queues.
         let sums = node.core.registry.sortedShownGroups().map { group in
-            var sum = QueueSum()
+            var (sum, registered) = (QueueSum(), QueueSum())
+            let stale = node.core.registry.unregisteredTopics(of: group)
             for (topic, settings) in node.core.registry.queues(of: group) {
-                sum.add(settings, key: TopicReport.key(node.core.registry.name(of: topic)))
+                let key = TopicReport.key(node.core.registry.name(of: topic))
+                sum.add(settings, key: key)
+                if !stale.contains(topic) { registered.add(settings, key: key) }
             }
-            return (name: node.core.registry.text(of: group), sum: sum)
+            return (name: node.core.registry.text(of: group), sum: sum, registered: registered)
         }
         compare(
-            "the digests", scan.groups.digests.map { "\($0.broker) \($0.digest)" },
-            sums.map { "\($0.name) \($0.sum.digest >> 16)" })
+            "the digests", scan.groups.digests.map { "\($0.broker) \($0.digest) \($0.registered)" },
+            sums.map { "\($0.name) \($0.sum.digest >> 16) \($0.registered.digest >> 16)" })
         compare("the read-only groups", scan.groups.readOnlyGroups, Set(sums.filter(\.sum.isReadOnly).map(\.name)))
         return agrees
     }

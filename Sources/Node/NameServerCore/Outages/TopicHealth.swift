@@ -192,6 +192,7 @@ extension NameServer {
                 json.object { json in
                     json.member("broker", entry.broker)
                     json.member("digest", entry.digest)
+                    if entry.registered != entry.digest { json.member("registered", entry.registered) }
                     json.member("sinceMillis", now.milliseconds(since: entry.since))
                 }
             }
