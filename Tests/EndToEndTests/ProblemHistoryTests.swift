@@ -195,7 +195,7 @@ private final class Stage {
     private static let simulated: [Problem] = [.sharedAddress, .connectionLimit, .refusedClient]
     private static let differences: [Problem] = [
         .allNodesDown, .missing, .duplicateID, .topic, .content, .permission, .keyValue, .other, .clock, .versionOnly,
-        .settingDiffers,
+        .settingDiffers, .staleQueues,
     ]
 
     private static func story(of kind: Problem) -> Story? {

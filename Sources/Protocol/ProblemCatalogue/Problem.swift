@@ -28,7 +28,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     // Notices.
     case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, drained, wiped, sharedListedTopic,
         unreadQueues,
-        missingTopic
+        missingTopic, staleQueues
 
     var entry: Entry {
         switch self {
@@ -931,6 +931,19 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{count} 个 Broker 组的写权限已被清除[（仅在 {nodes*} 上）]"),
                 adviceForSeveral: Text(
                     "to restore it, run hearsay admin perm add for each", "对每个组运行 hearsay admin perm add 可恢复写权限。"))
+        case .staleQueues:
+            Entry(
+                level: .notice,
+                sentence: Text(
+                    "the nodes differ in stale queues of {subject}[ ({topics*})]: {nodes*} still {nodes|lists|list} queues that its master no longer registers",
+                    "各节点上 {subject} 的残留队列不一致[（{topics*}）]：{nodes*} 仍列出其 Master 已不再注册的队列"),
+                advice: Text(
+                    "nothing, if the topics were removed there on purpose: the difference ends when all nodes have restarted. "
+                        + "Otherwise hearsay doctor <TOPIC> prints the repair; run it before you restart another node",
+                    "如果这些 Topic 是有意移除的，则无需处理，所有节点重启后差异即消失。否则请在重启其他节点之前运行 hearsay doctor <TOPIC>，查看修复命令。"),
+                several: Text(
+                    "the nodes differ in stale queues of {count} broker groups[ ({topics*})], which their masters no longer register",
+                    "各节点上 {count} 个 Broker 组的残留队列不一致[（{topics*}）]，其 Master 已不再注册这些队列"))
         case .missingTopic:
             Entry(
                 level: .notice,

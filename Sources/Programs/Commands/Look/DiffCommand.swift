@@ -16,8 +16,9 @@ struct DiffCommand: ParsableCommand {
 
             Each row is one cause. HERE lists the nodes that have the item; THERE lists those that lack it or have another value.
 
-            Exits with 0 if the nodes agree. Exits with 1 if they differ, a node does not answer or lacks its controller, or not \
-            everything could be compared. Exits with 2 for wrong usage, or if no node answers.
+            Exits with 0 if the nodes agree, or differ only in queues that their master no longer registers; that is a notice. \
+            Exits with 1 if they differ otherwise, a node does not answer or lacks its controller, or not everything could be \
+            compared. Exits with 2 for wrong usage, or if no node answers.
 
               hearsay diff --config cluster.yaml
               hearsay diff --namesrv '10.0.0.1:9876;10.0.0.2:9876' --topics Orders,Payments --json

@@ -7,7 +7,7 @@
 //              ├─▶ digests of the routes                                       (RouteComparison)
 //              ├─▶ drain marks and views                                       (RoutingFindings)
 //              └─▶ what the nodes' gossip reports, with since                  (GossipFindings)
-//   routes of all topics, one topic at a time ──▶ TopicComparison
+//   routes of all topics, one topic at a time ──▶ TopicComparison, which leaves out StaleQueues
 //   all of them ──▶ merged by kind and subject, and blamed on a part     (DifferenceBlame)
 
 import Basics

@@ -30,7 +30,7 @@ struct ClusterJudgement {
         let topics = outages(rows) + droppedTopics + differingRoutes(model.differences)
         let groups = brokers(rows) + unprobed(rows) + merged
         // A topic that has lost its route is more than a name that clients ask for in vain.
-        let lost = Set(topics.flatMap { $0.members ?? [] })
+        let lost = Set(topics.filter { $0.kind != .staleQueues }.flatMap { $0.members ?? [] })
         return (nodes + settings + topics + groups).filter {
             $0.kind != .missingTopic || $0.level != .notice || !lost.contains($0.statement.values[.subject] ?? "")
         }.sorted {

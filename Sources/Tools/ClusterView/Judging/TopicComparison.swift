@@ -69,16 +69,28 @@ package struct TopicComparison: Sendable {
     private struct Pattern: Hashable, Sendable {
         var broker: String
         var voices: [Voice]
+
+        /// The nodes that have the queues.
+        var holders: [Int] { voices.indices.filter { voices[$0].shape != nil } }
+
+        func isStale(reportedBy nodes: [Int]) -> Bool {
+            StaleQueues.explain(
+                voices.indices.compactMap { node in
+                    voices[node].shape.map { StaleQueues.Holder(shape: $0, isUnregistered: nodes.contains(node)) }
+                })
+        }
     }
 
     /// Topics compared so far.
     package private(set) var count = 0
-    /// Topics that differ, in the order they were found.
+    /// Topics that differ, if only in stale queues, in the order they were found.
     private(set) var differing: [String] = []
     /// Topics of which every node that answered has no route.
     private(set) var unknown: [String] = []
     private let groups: [Set<String>?]
     private var found: [Pattern: [String]] = [:]
+    /// By broker group.
+    private var stale: [String: StaleQueues] = [:]
 
     /// A comparison of the routes of these nodes, whose groups are known from the same readings.
     init(_ readings: [NodeReading]) {
@@ -92,14 +104,36 @@ package struct TopicComparison: Sendable {
     init(groups: [Set<String>?]) { self.groups = groups }
 
     /// Takes the answers of all nodes about one topic, in the order of the readings.
-    mutating func add(_ topic: String, _ answers: [TopicAnswer]) {
+    ///
+    /// - Parameter unregistered: by node, the groups whose master it reports as not registering the topic. See `witnesses`.
+    mutating func add(_ topic: String, _ answers: [TopicAnswer], unregistered: [Int: Set<String>] = [:]) {
         precondition(answers.count == groups.count, "\(answers.count) answers of \(groups.count) nodes")
         count += 1
         if answers.contains(.none), answers.allSatisfy({ $0 == .none || $0 == .unknown }) { unknown.append(topic) }
+        let patterns = patterns(of: answers)
+        if !patterns.isEmpty { differing.append(topic) }
+        for pattern in patterns {
+            let (broker, voices) = (pattern.broker, pattern.voices)
+            let reporting = pattern.holders.filter { unregistered[$0]?.contains(broker) == true }
+            if pattern.isStale(reportedBy: reporting) {
+                stale[broker, default: StaleQueues(broker: broker)].topics.append(topic)
+                stale[broker]?.nodes.formUnion(reporting)
+            } else {
+                found[Pattern(broker: broker, voices: wiped(voices) ?? voices), default: []].append(topic)
+            }
+        }
+    }
+
+    /// The nodes whose reports can show that these answers differ in stale queues. `add` needs no report from the others.
+    func witnesses(_ answers: [TopicAnswer]) -> Set<Int> {
+        Set(patterns(of: answers).filter { $0.isStale(reportedBy: $0.holders) }.flatMap(\.holders))
+    }
+
+    /// One for each broker group in which the answers differ, in no particular order.
+    private func patterns(of answers: [TopicAnswer]) -> [Pattern] {
         var brokers: Set<String> = []
         for case .queues(let queues) in answers { brokers.formUnion(queues.keys) }
-        var differs = false
-        for broker in brokers {
+        return brokers.compactMap { broker in
             let voices = zip(answers, groups).map { answer, groups -> Voice in
                 guard let groups, groups.contains(broker) else { return .noSay }
                 switch answer {
@@ -108,11 +142,8 @@ package struct TopicComparison: Sendable {
                 case .queues(let queues): return queues[broker].map(Voice.queues) ?? .absent
                 }
             }
-            guard Set(voices).subtracting([.noSay]).count > 1 else { continue }
-            found[Pattern(broker: broker, voices: wiped(voices) ?? voices), default: []].append(topic)
-            differs = true
+            return Set(voices).subtracting([.noSay]).count > 1 ? Pattern(broker: broker, voices: voices) : nil
         }
-        if differs { differing.append(topic) }
     }
 
     /// The voices without what differs from topic to topic, when the nodes disagree about nothing but writing: wiping
@@ -130,6 +161,11 @@ package struct TopicComparison: Sendable {
             }
         }
         return plain
+    }
+
+    /// One notice per broker group in whose stale queues the nodes differ. `differences` leaves those queues out.
+    func notices(_ readings: [NodeReading]) -> [ClusterFinding] {
+        stale.values.sorted { $0.broker < $1.broker }.map { $0.notice(readings) }
     }
 
     /// One difference per broker group and way of differing, however many topics differ that way.

@@ -136,9 +136,10 @@ extension ClusterJudgement {
         return repair
     }
 
-    /// The groups for which consumers get different queues from different nodes.
+    /// The groups for which consumers get different queues from different nodes, and those that differ in stale queues.
     func differingRoutes(_ differences: [ClusterDifference]) -> [ClusterFinding] {
         RouteComparison(readings).findings(differences).map { finding in
+            if finding.level == .notice { return finding }
             var finding = finding
             finding.blamed = differences.first { $0.broker == finding.subject && $0.blamed != nil }?.blamed
             return finding

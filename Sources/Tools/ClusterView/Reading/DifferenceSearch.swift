@@ -107,7 +107,9 @@ package final class DifferenceSearch {
             if readings.count == 1 { notes.append("there is only one node: nothing to compare it with") }
         }
         let isBlind = readings.allSatisfy { !$0.isUp }
-        if lasting?.isEmpty ?? true || isBlind || confirmationsLeft == 0 { return report(readings) }
+        if lasting?.isEmpty ?? true || isBlind || confirmationsLeft == 0 {
+            return report(readings, notices: comparison.notices(readings))
+        }
         timer.start(at: reader.client.platform.now + settle)
     }
 
@@ -117,7 +119,7 @@ package final class DifferenceSearch {
         notes += unknownTopicNotes(topics, known: known)
     }
 
-    private func report(_ readings: [NodeReading]) {
+    private func report(_ readings: [NodeReading], notices: [ClusterFinding]) {
         let nodes = readings.map {
             DifferenceReport.Node(
                 name: $0.name, address: $0.address.description, software: $0.software, mode: $0.gossip?.modeName,
@@ -127,7 +129,7 @@ package final class DifferenceSearch {
             DifferenceReport(
                 nodes: nodes, comparedBrokers: Set(readings.flatMap(\.replicas.keys)).count,
                 comparedTopics: comparedTopics, differences: lasting ?? [],
-                findings: ClusterModel(cluster: "", readings: readings).findings.filter { !$0.isDifference },
+                findings: ClusterModel(cluster: "", readings: readings).findings.filter { !$0.isDifference } + notices,
                 notes: notes,
                 unknownTopics: unknownTopics, incomplete: isIncomplete ? true : nil))
     }

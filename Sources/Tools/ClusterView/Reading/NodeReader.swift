@@ -2,7 +2,7 @@
 // and what it is called.
 //
 // Each connection begins with the cluster list (106), which every NameServer serves. Hearsay's own requests follow.
-// If the nodes' digests then differ, a second step fetches the queues of those groups.
+// If the nodes' digests then differ, a second step fetches the queues of those groups, and a third asks which of them are stale.
 
 import Basics
 import NodeReport
@@ -29,9 +29,12 @@ package final class NodeReader {
     private var last: [NodeReading]
     /// The groups whose queues differed in the last reading.
     private var differing: String?
+    /// By node.
+    private let unregistered: [UnregisteredTopics]
 
     package init(_ client: ClusterClient) {
         (self.client, last) = (client, client.nodes.map { NodeReading(name: $0.name, address: $0.address) })
+        unregistered = client.nodes.indices.map { UnregisteredTopics(at: $0, over: client) }
     }
 
     /// Calls back once. Answers are decoded on a worker, because the console runs on the event loop of a node.
@@ -52,8 +55,11 @@ package final class NodeReader {
             client.platform.offload {
                 RouteComparison(readings).question
             } completion: { [self] groups in
-                guard exchange(&differing, with: groups) != groups, groups != nil else { return finish(readings) }
-                gather(readings.indices, finish) { addQueues(to: readings[$0], at: $0, $1) }
+                let areListed = exchange(&differing, with: groups) == groups
+                if groups == nil { return finish(readings) }
+                let explain: ([NodeReading]) -> Void = { [self] in addUnregistered(to: $0, finish) }
+                if areListed { return explain(readings) }
+                gather(readings.indices, explain) { addQueues(to: readings[$0], at: $0, $1) }
             }
         }
         // A caller that asks for more compares the routes itself, or not at all.
@@ -119,6 +125,20 @@ package final class NodeReader {
         client.call(statusRequest(since: status.lastEventSequence), at: node) { [client] result in
             let answers = [(RequestCode.getNodeStatus, result)]
             client.platform.offload({ reading.taking(answers, hasAccepted: true, after: reading) }, completion: done)
+        }
+    }
+
+    private func addUnregistered(to readings: [NodeReading], _ finish: @escaping ([NodeReading]) -> Void) {
+        client.platform.offload {
+            RouteComparison(readings).topicsToExplain
+        } completion: { [self] topics in
+            gather(readings.indices, finish) { node, done in
+                unregistered[node].ask(topics[node] ?? []) { groups in
+                    var reading = readings[node]
+                    reading.unregistered = groups
+                    done(reading)
+                }
+            }
         }
     }
 }

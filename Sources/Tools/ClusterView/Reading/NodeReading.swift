@@ -59,6 +59,8 @@ package struct NodeReading: Sendable {
     package var keyValues: [String: [String: String]]?
     /// The route of the topic that was asked for; nil when it has none.
     package var route: TopicRouteData?
+    /// By topic, the groups whose master it reports as not registering the topic. It is asked only about topics that differ.
+    var unregistered: [String: Set<String>] = [:]
     /// What it refuses to say, one clause each.
     package var notes: [String] = []
 
