@@ -118,7 +118,7 @@ import Testing
         // The tables keep their sums by differences. These are computed from all queues.
         let sums = node.core.registry.sortedShownGroups().map { group in
             var (sum, registered) = (QueueSum(), QueueSum())
-            let stale = node.core.registry.unregisteredTopics(of: group)
+            let stale = node.core.registry.stale.topics(of: group, node.core.registry.tables)
             for (topic, settings) in node.core.registry.queues(of: group) {
                 let key = TopicReport.key(node.core.registry.name(of: topic))
                 sum.add(settings, key: key)
