@@ -151,7 +151,7 @@ struct PlantedBugRun: Decodable, Sendable {
         "permissionWiped": WrittenRuns.permissionWiped,
         "permissionWipedAtOneNode": WrittenRuns.permissionWipedAtOneNode,
         "rejectsBriefly": WrittenRuns.rejectsBriefly,
-        "restartAfterWipe": WrittenRuns.restartAfterWipe,
+        "restartsAfterDrop": WrittenRuns.restartsAfterDrop,
         "restartDuringSilence": WrittenRuns.restartDuringSilence,
         "restartInTurn": WrittenRuns.restartInTurn,
         "troubleAfterCalm": WrittenRuns.troubleAfterCalm,

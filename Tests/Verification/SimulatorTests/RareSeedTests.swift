@@ -33,6 +33,8 @@ struct RareSeedTests {
         (74_000_176, .replicate, 1_120),
         // A master and its slave start together, and the nodes receive their registrations in different orders.
         (73_000_261, .protect, nil),
+        // A node is asked for a dead broker that only a former peer has probed.
+        (92_000_027, .replicate, nil),
     ]
 
     @Test(.slow, arguments: runs)

@@ -24,7 +24,7 @@ import Testing
     }
 
     @Test(arguments: Story.allCases, [GossipMode.protect, .replicate])
-    func aRestartChangesNoRoute(story: Story, mode: GossipMode) {
+    func aRestartServesClients(story: Story, mode: GossipMode) {
         var cluster = ClusterOptions(seed: 1)
         (cluster.mode, cluster.brokers, cluster.clients) = (mode, 4, 0)
         var options = SimulationOptions(cluster: cluster)

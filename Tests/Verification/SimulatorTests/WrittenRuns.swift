@@ -112,10 +112,10 @@ enum WrittenRuns {
         }
     }
 
-    /// An operator wipes the write permission of broker 1 at all nodes, and later node 1 restarts.
-    static func restartAfterWipe(_ run: Simulation) {
-        run.at(60, .command(.wipeWritePermission(broker: "broker-1"), nodes: 7))
-        nodeRestarts(run)
+    /// Broker 1 drops a topic, and later all nodes restart, one after the other.
+    static func restartsAfterDrop(_ run: Simulation) {
+        run.at(50, .dropTopic(broker: 0))
+        for node in 0..<3 { run.at(150 + 20 * Double(node), .restart(node: node, after: 0)) }
     }
 
     /// Node 1 loses power and is back at once, again and again, while frames of its former life are on their way.
