@@ -250,6 +250,13 @@ package struct HearsayRules {
             && hearsay.allows(permission: queues.perm, of: topic, by: name)
     }
 
+    /// Whether request 217 may have set these queues at some node.
+    func allows(edited queues: QueueData, of topic: String) -> Bool {
+        let name = queues.brokerName
+        return hearsay.wasAdded(topic, to: name) && hearsay.hasRegistered(queues, of: topic, by: name)
+            && hearsay.allows(permission: queues.perm, of: topic, by: name)
+    }
+
     /// Whether a copy may have left this mapping in the group. Neither a registration without one nor a deletion of the topic
     /// removes it (protocol.md 2.5 and request 216).
     func allows(leftover mapping: TopicQueueMappingInfo, of topic: String, by name: String) -> Bool {

@@ -12,8 +12,9 @@ package struct PeerImage {
     package var extra: Set<String> = []
     /// The topics that the peer has marked as stale.
     package var stale: Set<String> = []
+    package var version: DataVersion
 
-    package init() {}
+    package init(version: DataVersion) { self.version = version }
 }
 
 /// A broker that the node has only learned.
@@ -37,6 +38,7 @@ struct ReceivedImages {
     /// The topics that every image has had; nil before the first one.
     fileprivate var inAll: Set<String>?
     fileprivate var stale: Set<String> = []
+    fileprivate var versions: Set<DataVersion> = []
 
     /// Whether an image may have removed the topic from the group.
     func mayHaveRemoved(_ topic: String) -> Bool { inAll?.contains(topic) == false }
@@ -46,9 +48,14 @@ struct ReceivedImages {
 }
 
 extension BrokerGroup {
-    /// A copied master keeps its slave's topics out of the tables, and an image removes those that the master has not registered here.
+    /// An image removes the topics that it lacks, unless the master has registered them here.
     func mayLack(_ topic: String, after images: ReceivedImages?) -> Bool {
         topics[topic] == nil || images?.mayHaveRemoved(topic) == true && !isNamedByMaster(topic)
+    }
+
+    /// Whether a replica still has the DataVersion of an image. What an operator had changed of its queues then lasts.
+    func hasVersion(of images: ReceivedImages?) -> Bool {
+        live.values.contains { images?.versions.contains($0.version) == true }
     }
 }
 
@@ -64,6 +71,7 @@ extension NameServerModel {
         let topics = image.extra.union(image.registered.keys)
         if broker.id == 0 || !topics.isEmpty { known.inAll = known.inAll?.intersection(topics) ?? topics }
         known.stale.formUnion(image.stale)
+        known.versions.insert(image.version)
         images[broker.name] = known
         for topic in image.registered.keys { note(broker.name, holds: topic) }
     }

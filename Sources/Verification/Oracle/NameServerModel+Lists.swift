@@ -94,7 +94,10 @@ extension NameServerModel {
             if let rules, groups.all.contains(where: { $0.data != nil }) {
                 bounds.may.formUnion(rules.copiedTopics(of: name))
             }
-            if mustShow(groups) { bounds.must.formUnion(lists.dropFirst().reduce(lists[0]) { $0.intersection($1) }) }
+            guard mustShow(groups) else { continue }
+            let (common, images) = (lists.dropFirst().reduce(lists[0]) { $0.intersection($1) }, images[name])
+            bounds.must.formUnion(
+                common.filter { topic in images == nil || !groups.all.contains { $0.mayLack(topic, after: images) } })
         }
         if let rules, rules.mayLearn { bounds.may.formUnion(rules.hearsay.topics()) }
         return bounds

@@ -213,9 +213,10 @@ extension NameServerModel {
             }
             func isLeftover(_ group: BrokerGroup) -> Bool {
                 [said.queues, said.undrained.queues].contains { queues in
-                    guard let queues, rules?.allows(leftover: queues, of: topic, in: group) == true else {
-                        return false
-                    }
+                    guard let queues, let rules,
+                        rules.allows(leftover: queues, of: topic, in: group)
+                            || group.hasVersion(of: images) && rules.allows(edited: queues, of: topic)
+                    else { return false }
                     var group = group
                     (group.topics[topic], group.mappings[topic]) = (queues, said.mapping)
                     return isHeld(group)

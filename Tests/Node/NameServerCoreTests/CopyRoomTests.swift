@@ -22,6 +22,14 @@ struct CopyRoomTests {
             topics: ["A\(number)", "B\(number)"].map { Hearsay.topic($0) })
     }
 
+    @Test func theTotalsOmitCopies() {
+        let node = CoreNode.tracking()
+        #expect((1...3).map { node.learn(copy($0)) } == [.learned, .learned, .learned])
+        #expect(node.core.firstHandTotals == (0, 0, 0))
+        node.register(broker(2))
+        #expect(node.core.firstHandTotals == (1, 2, 1))
+    }
+
     /// Each limit has room for two brokers.
     @Test(arguments: Limit.allCases) func registrationsHaveTheWholeLimit(_ limit: Limit) {
         var limits = NameServerLimits()

@@ -283,6 +283,32 @@ import Testing
         talk.model.copies = [CopiedBroker(rival, stateVersion: term, registrationHash: 1, isExcluded: false)]
         #expect(talk.register() == nil && talk.route(.master, isRight: term == 0))
     }
+
+    /// The node has a copy of the master at `m:1`, whose image has these queues of topic A. A peer has its registration.
+    private func copied(queues: Int32?) -> Talk {
+        var (peer, talk) = (Talk(), Talk())
+        var rules = HearsayRules(Hearsay(scan: .seconds(10)))
+        rules.mayLearn = true
+        (peer.model.rules, talk.model.rules) = (rules, rules)
+        #expect(peer.register() == nil)
+        let master = ReplicaIdentity(cluster: "C", name: "a", id: 0, address: "m:1")
+        var image = PeerImage(version: DataVersion(counter: 1, timestamp: 7, stateVersion: 0))
+        image.registered["A"] = queues.map { QueueData(readQueueNums: $0, writeQueueNums: $0, perm: 6) }
+        talk.model.note(image, of: master, registrationHash: 1)
+        talk.model.copies = [CopiedBroker(master, stateVersion: 0, registrationHash: 1, isExcluded: false)]
+        return talk
+    }
+
+    @Test("A copy has the queues of its image") func copiedQueues() {
+        #expect(copied(queues: 8).route(.master, isRight: true) && copied(queues: 8).noRoute(isRight: false))
+        #expect(copied(queues: 4).route(.master, isRight: false))
+        #expect(copied(queues: nil).noRoute(isRight: true))
+    }
+
+    @Test("A copy holds its broker's id, so an increment is accepted") func incrementOfCopy() {
+        var (alone, talk) = (Talk(), copied(queues: 8))
+        #expect(alone.register(topics: ["B": 8]) != nil && talk.register(topics: ["B": 8]) == nil)
+    }
 }
 
 extension [Int64: String] {

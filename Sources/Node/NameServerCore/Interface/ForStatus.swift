@@ -15,9 +15,10 @@ extension NameServer {
         json.member("wallMillis", wallTime.milliseconds)
         json.member("totals") { json in
             json.member("brokers", registry.tables.live.count)
-            json.member("groups", registry.tables.groups.count)
-            json.member("topics", registry.tables.topics.count)
-            json.member("clusters", registry.tables.groups.clusterCount)
+            let totals = firstHandTotals
+            json.member("groups", totals.groups)
+            json.member("topics", totals.topics)
+            json.member("clusters", totals.clusters)
             json.member("learned", learnedCount)
         }
         json.member("counters") { json in
@@ -134,13 +135,14 @@ extension NameServer {
         return end < registry.tables.live.bound ? end : nil
     }
 
+    package var firstHandTotals: (groups: Int, topics: Int, clusters: Int) { registry.tables.firstHandTotals }
+
     /// The current sizes and counts, for the metrics.
     package func figures(now: Instant) -> TableFigures {
         let liveness = detector.figures
         return TableFigures(
-            brokers: registry.tables.live.count, groups: registry.tables.groups.count,
-            topics: registry.tables.topics.count,
-            clusters: registry.tables.groups.clusterCount, learned: learnedCount, held: liveness.leased,
+            brokers: registry.tables.live.count, topics: registry.tables.topics.count,
+            learned: learnedCount, held: liveness.leased,
             longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
             aside: detector.excludedCount, contested: registry.contested.count,
             pendingRegistrations: registrations.count, keyValueBytes: keyValues.byteCount,

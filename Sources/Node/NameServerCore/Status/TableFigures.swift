@@ -5,12 +5,8 @@ import FailureDetector
 package struct TableFigures: Hashable, Sendable {
     /// Replicas heard first-hand.
     package var brokers: Int
-    /// Their broker groups.
-    package var groups: Int
-    /// Topics that they serve.
+    /// The topics with a route, also those of copies.
     package var topics: Int
-    /// Their clusters.
-    package var clusters: Int
     /// Replicas that are served by hearsay.
     package var learned: Int
     /// Replicas that would be gone, but for a hold.

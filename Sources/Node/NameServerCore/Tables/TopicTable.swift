@@ -108,6 +108,9 @@ struct TopicTable: ~Copyable {
     /// Whether a group has queues of the topic.
     func exists(_ id: TopicID) -> Bool { id.index < topics.count && !topics[id.index].entries.isEmpty }
 
+    /// How many topics have an entry of a marked group. The marks are by `GroupID.index`.
+    func count(inGroups isMarked: [Bool]) -> Int { topics.count { $0.entries.contains { isMarked[$0.group.index] } } }
+
     func entry(of group: GroupID, in id: TopicID) -> QueueEntry? {
         guard id.index < topics.count, let position = topics[id.index].position(of: group) else { return nil }
         return QueueEntry(group: group, settings: settings[topics[id.index].entries[position].settings])

@@ -110,13 +110,15 @@ extension HTTPShell {
 
     private func appendTables(_ text: inout MetricsText) {
         let now = node.platform.now
-        let (figures, events) = node.inspectTables { ($0.figures(now: now), $0.eventCounts) }
+        let (figures, totals, events) = node.inspectTables {
+            ($0.figures(now: now), $0.firstHandTotals, $0.eventCounts)
+        }
         text.single(
             "rocketmq_namesrv_active_brokers", .gauge, figures.brokers,
             "Brokers registered first-hand with this node, including slaves.")
-        text.single("hearsay_groups", .gauge, figures.groups, "Broker groups registered first-hand.")
-        text.single("hearsay_topics", .gauge, figures.topics, "Topics registered first-hand.")
-        text.single("hearsay_clusters", .gauge, figures.clusters, "Broker clusters registered first-hand.")
+        text.single("hearsay_groups", .gauge, totals.groups, "Broker groups registered first-hand.")
+        text.single("hearsay_topics", .gauge, totals.topics, "Topics registered first-hand.")
+        text.single("hearsay_clusters", .gauge, totals.clusters, "Broker clusters registered first-hand.")
         text.single(
             "hearsay_learned_brokers", .gauge, figures.learned,
             "Brokers in the routes that this node knows only from its peers.")

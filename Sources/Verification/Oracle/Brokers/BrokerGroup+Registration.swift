@@ -137,7 +137,7 @@ extension BrokerGroup {
 
     /// Step 9: a master does, and the smallest slave, unless it is of 4.x and sends no `enableActingMaster`.
     private func contributesTopics(_ new: Registration) -> Bool {
-        new.id == 0 || new.actingMaster != nil && data?.brokerAddrs.keys.min() == new.id
+        new.id == 0 || new.actingMaster != nil && data?.brokerAddrs.keys.min() == new.id && !new.isBehindCopy
     }
 
     /// Step 10.

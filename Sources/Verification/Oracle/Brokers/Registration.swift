@@ -60,6 +60,8 @@ struct Registration {
     var actingMaster: Bool?
     /// False under Apache's rule, which applies every registration.
     var mayBeOvertaken = false
+    /// Whether the node has a copy of another replica of the group with a smaller id.
+    var isBehindCopy = false
     var connection: UInt64
     var table: RegisteredTable
     /// When it arrived, by `Hearsay.time`.

@@ -171,6 +171,7 @@ extension SimulatedStream {
         precondition(platform.delivering == 0, "a handler call inside a handler call")
         guard let handler else { return }
         noteDelivery(bytes)
+        if listener != nil { world.answerChecks?.willReceive(by: self) }
         platform.delivering = id
         let used = handler.stream(self, received: bytes, output: &platform.output)
         platform.delivering = 0

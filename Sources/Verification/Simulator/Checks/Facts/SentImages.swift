@@ -24,11 +24,13 @@ struct SentImages {
         }
         let summaries = frame.message.copies.map(\.summary)
         guard let run = try? RegistrationImages.decode(bytes, replicas: summaries.count) else { return [] }
-        return summaries.enumerated().map { ($1, Self.image($0, in: run)) }
+        return summaries.enumerated().map { ($1, Self.image($0, in: run, $1.version)) }
     }
 
-    private static func image(_ index: Int, in run: RegistrationImages) -> PeerImage {
-        var image = PeerImage()
+    private static func image(_ index: Int, in run: RegistrationImages, _ version: RegistrationVersion) -> PeerImage {
+        var image = PeerImage(
+            version: DataVersion(
+                counter: version.counter, timestamp: version.timestamp, stateVersion: version.stateVersion))
         run.forEachTopic(of: index) { name, topic in
             let name = String(decoding: name, as: UTF8.self)
             if topic.marks.presence != .assumed {

@@ -18,6 +18,8 @@ final class Wire {
         var registrationClosedAt: Int64 = 0
         /// A peer's last report of a refusal that a node without a registration connection has really had.
         var refusalReportedAt: Int64?
+        /// When the broker's port last refused or closed a probe while the node had no registration connection.
+        var rejectedAt: Int64?
         /// The broker's last registration.
         var registeredAt: Int64?, registeredID: Int64?
         fileprivate weak var registration: SimulatedStream?
@@ -118,6 +120,7 @@ final class Wire {
             contacts[node][broker]?.isRegistrationOpen != true
         {
             for role in cluster.allBrokers[broker].roles { refusing[SimulatedNode.hash.replica(role)] = broker }
+            contacts[node][broker, default: Contact()].rejectedAt = time
         }
         if contacts[node][broker]?.connection === stream { contacts[node][broker]?.closedAt = time }
         guard contacts[node][broker]?.registration === stream else { return }

@@ -45,10 +45,17 @@ final class NotExcludedEarly: GossipCheck, Invariant {
         return nil
     }
 
-    /// Whether a peer has reported a refusal, and the broker has neither registered nor answered a new probe here since.
+    /// Whether the node has cause for a doubt, and the broker has neither registered nor answered a new probe here since. The cause
+    /// is a peer's report of a refusal. For a learned broker it is also a refusal here, or a close at any node.
     private func seemsKilled(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
-        let wire = watch.cluster.truth.wire[node, broker]
-        guard let reportedAt = wire.refusalReportedAt, wire.registeredAt ?? 0 <= reportedAt else { return false }
+        let (cluster, wire) = (watch.cluster, watch.cluster.truth.wire[node, broker])
+        var causes = [wire.refusalReportedAt]
+        if cluster.truth.views[node.index][broker.index].token == nil {
+            causes += [wire.rejectedAt, cluster.truth.wire.closedEarlyAt[broker.index]]
+        }
+        guard let reportedAt = causes.compactMap({ $0 }).max(), wire.registeredAt ?? 0 <= reportedAt else {
+            return false
+        }
         // The answer to an earlier probe does not count, and the next one takes a round trip.
         let answeredAt = wire.answeredAt ?? 0
         return answeredAt <= reportedAt || watch.time - answeredAt < 100_000_000

@@ -30,7 +30,9 @@ final class Refusals: Invariant {
         guard figures.pendingRegistrations == 0 else { return nil }
         options.properties = server.settings
         var lowered = options
-        guard let request = request(beyond: &lowered.limits, figures, of: server.settings) else { return nil }
+        let clusters = server.inspectTables { $0.firstHandTotals.clusters }
+        guard let request = request(beyond: &lowered.limits, figures, clusters: clusters, of: server.settings)
+        else { return nil }
         let before = state(asker, node)
         if lowered.limits != options.limits { try? server.reconfigure(lowered, level: .info) }
         let answer = asker.ask(request)
@@ -49,7 +51,7 @@ final class Refusals: Invariant {
     }
 
     private func request(
-        beyond limits: inout NameServerLimits, _ figures: TableFigures, of settings: NamesrvProperties
+        beyond limits: inout NameServerLimits, _ figures: TableFigures, clusters: Int, of settings: NamesrvProperties
     ) -> RemotingCommand? {
         let long = String(repeating: "x", count: limits.nameBytes + 1)
         switch random.below(11) {
@@ -57,12 +59,13 @@ final class Refusals: Invariant {
         case 1: return registration(topic: long)
         case 2:
             return registration(servers: random.pick([[long], Array(repeating: "s", count: limits.filterServers + 1)]))
-        case 3: return figures.clusters < limits.clusters ? nil : registration(["clusterName": "another"])
+        case 3: return clusters < limits.clusters ? nil : registration(["clusterName": "another"])
         case 4:
             limits.brokers = figures.brokers
             return registration()
         case 5:
-            limits.topics = figures.topics
+            // The topics of copies leave room.
+            limits.topics = figures.learned == 0 ? figures.topics : 0
             return random.pick([
                 registration(), OperatorCommand.registerTopic("new", broker: "broker-1", queues: 1).request,
             ])
