@@ -15,7 +15,7 @@ struct OpenDoubt {
     enum Verdict {
         /// Its process seems to have ended, and Apache's rule does not list it.
         case dead
-        /// Its process seems to have ended, and Apache's rule lists it, or a peer may have its registration connection.
+        /// Its process seems to have ended, and Apache's rule lists it, or a peer has its registration connection.
         case unreachable
         /// Nothing shows that its process has ended. If it is paused for long, its silence makes it unreachable.
         case survives
@@ -32,8 +32,8 @@ struct OpenDoubt {
     /// Whether a probe of this node was refused meanwhile, and whether one was refused or closed.
     private(set) var isRefusedHere = false
     private var isRejectedHere = false
-    /// The peers that have reported a refusal meanwhile, and those that have reported any doubt. Neither has a registration connection.
-    private var refusedPeers: Set<Int> = [], disconnectedPeers: Set<Int> = []
+    /// The peers that have reported a refusal meanwhile.
+    private var refusedPeers: Set<Int> = []
     /// Whether the registration connection closed, and `survivedClose` is still to be reported.
     private(set) var isUnreportedClose = false
 
@@ -63,7 +63,6 @@ struct OpenDoubt {
             restartWait(step)
             (isRefusedHere, isRejectedHere) = (false, false)
         }
-        if let peer { disconnectedPeers.insert(peer) }
         guard kind == .refused else { return }
         isRefusedAtAnyNode = true
         if let peer { refusedPeers.insert(peer) } else { isRefusedHere = true }
@@ -104,8 +103,8 @@ struct OpenDoubt {
         if observed.isConnected, !isRefusedAtAnyNode { return .survives }
         if processExists(observed, step) { return .survives }
         // A firewall may reject the probes of a learned broker while it is still connected to a peer.
-        let mayBeConnected = observed.isLearned && disconnectedPeers.count < step.connectedPeers
-        return mayBeConnected || observed.connection.isListedByApache(at: step.now) ? .unreachable : .dead
+        let isConnectedAtPeer = observed.isLearned && observed.isConnectedAtPeer && step.connectedPeers > 0
+        return isConnectedAtPeer || observed.connection.isListedByApache(at: step.now) ? .unreachable : .dead
     }
 
     /// Whether the port has refused this node, or is not probed here, and has refused every connected peer. Only `protect` counts

@@ -77,7 +77,7 @@ package struct Gossip: ~Copyable {
         reconciler = Reconciler(context, clocks)
         learned = LearnedBrokers(context, reconciler)
         witnesses = Witnesses(context, clocks, learned)
-        consultations = Consultations(context, clocks, learned)
+        consultations = Consultations(context, clocks, learned, witnesses)
         marks = MarksExchange(context, reconciler)
         learner = Learner(context, reconciler, learned, witnesses, marks)
         writes = WriteReplication(context, clocks, divergences)

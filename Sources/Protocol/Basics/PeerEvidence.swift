@@ -16,6 +16,8 @@ package enum PeerEvidence: Hashable, Sendable {
     case sign(Instant, portAnswer: Instant?)
     /// The peer with this number has this doubt now.
     case doubt(Doubt, peer: Int = 0)
+    /// Whether a connected peer has the registration connection of a learned broker. It is reported at each doubt.
+    case connection(isOpen: Bool)
 }
 
 /// What is silent about an unreachable broker. The names are values in JSON.

@@ -52,7 +52,6 @@ import Testing
         let bench = bench(silentFor: 40)
         bench.wait(.seconds(5)) { bench.accept() }
         bench.end(.closed)
-        bench.handle(.broker(Self.learned, .peer(.doubt(.closed, peer: 0))))
         bench.wait(.seconds(4)) { bench.end(.refused) }
         #expect(bench.detector.report(Self.learned) == nil)
     }

@@ -35,6 +35,8 @@ struct RareSeedTests {
         (73_000_261, .protect, nil),
         // A node is asked for a dead broker that only a former peer has probed.
         (92_000_027, .replicate, nil),
+        // A broker is killed while all nodes have only a copy of it.
+        (61, .protect, 400), (1_078, .replicate, 590),
     ]
 
     @Test(.slow, arguments: runs)

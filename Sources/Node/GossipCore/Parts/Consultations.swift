@@ -25,10 +25,11 @@ final class Consultations: GossipPart {
     private var refusedAt: [UInt64: Instant] = [:]
     private let clocks: Clocks
     private let learned: LearnedBrokers
+    private let witnesses: Witnesses
     private let links = PerPeer<LinkState>()
 
-    init(_ context: GossipContext, _ clocks: Clocks, _ learned: LearnedBrokers) {
-        (self.context, self.clocks, self.learned) = (context, clocks, learned)
+    init(_ context: GossipContext, _ clocks: Clocks, _ learned: LearnedBrokers, _ witnesses: Witnesses) {
+        (self.context, self.clocks, self.learned, self.witnesses) = (context, clocks, learned, witnesses)
     }
 
     func linkClosed(_ peer: Peer) { links.reset(peer) }
@@ -56,7 +57,10 @@ final class Consultations: GossipPart {
     }
 
     func ask(about replica: UInt64, doubt: Doubt?, now: Instant) {
-        if let doubt { doubts.append(DoubtReport(replica: replica, doubt: doubt)) }
+        if let doubt {
+            doubts.append(DoubtReport(replica: replica, doubt: doubt))
+            passConnection(of: replica)
+        }
         if doubt == .refused, refusedAt.count < GossipLimits.departures { refusedAt[replica] = now }
         questions.insert(replica)
         askedAt[replica] = now
@@ -113,7 +117,15 @@ final class Consultations: GossipPart {
     }
 
     func received(_ doubts: GossipMessage.Doubts, from peer: Peer) {
-        for report in doubts.reports { pass(.doubt(report.doubt, peer: peer.number), about: report.replica) }
+        for report in doubts.reports {
+            if report.doubt != .unresolved { witnesses.lostConnection(to: report.replica, at: peer) }
+            passConnection(of: report.replica)
+            pass(.doubt(report.doubt, peer: peer.number), about: report.replica)
+        }
+    }
+
+    private func passConnection(of replica: UInt64) {
+        if learned[replica] != nil { pass(.connection(isOpen: witnesses.hasConnection(to: replica)), about: replica) }
     }
 
     private func pass(_ evidence: PeerEvidence, about replica: UInt64) {

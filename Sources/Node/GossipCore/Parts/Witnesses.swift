@@ -77,6 +77,13 @@ final class Witnesses: GossipPart {
         learned.discardHandedOn(of: replica)
     }
 
+    func lostConnection(to replica: UInt64, at peer: Peer) { evidence.disconnected(replica, at: peer.number) }
+
+    /// Whether a connected peer has last reported an open registration connection of the replica.
+    func hasConnection(to replica: UInt64) -> Bool {
+        peers.contains { $0.link != nil && evidence[replica, from: $0.number]?.isConnected == true }
+    }
+
     /// Makes the evidence older by the time that a clock has lost.
     func correct(_ pause: Clocks.Pause, now: Instant) {
         evidence.age(by: pause.loss, from: pause.peer?.number)

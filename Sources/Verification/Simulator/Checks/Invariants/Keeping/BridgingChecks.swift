@@ -101,7 +101,8 @@ final class LearnedAsRegistered: GossipCheck, Invariant {
         // What was handed over may be more than was registered, until every broker has registered anew.
         let filling = (cluster.options.heartbeat * 7 / 6).wholeNanoseconds + Self.patience
         for node in cluster.nodes where (node.host.now - node.startedByItsClock).wholeNanoseconds > filling {
-            for (replica, content) in node.learnedRegistrations() {
+            // The queues of a slave's group may be those of a former master, as they may beside a first-hand slave.
+            for (replica, content) in node.learnedRegistrations() where replica.id == 0 {
                 let told = heard.compactMap { $0[replica].map(brokersOwn) }
                 let witnesses = punctual.count { $0.contains(replica) }
                 let isProven = node.node?.inspectTables { $0.learned(replica)?.isProvisional } == false
@@ -134,8 +135,8 @@ final class LearnedAsRegistered: GossipCheck, Invariant {
             case .wipeWritePermission(broker), .addWritePermission(broker):
                 let grants = deed.command == .addWritePermission(broker: broker)
                 for (name, topic) in told.topics {
-                    // A wipe may follow a grant, and so may the registration of a slave that acts as master.
-                    let possible: [Int32] = grants ? (replica.id == 0 ? [6] : [6, 4]) : [topic.permission & ~2, 4]
+                    // A wipe may follow a grant.
+                    let possible: [Int32] = grants ? [6] : [topic.permission & ~2, 4]
                     guard let permission = served.topics[name]?.permission, possible.contains(permission) else {
                         continue
                     }

@@ -45,15 +45,21 @@ final class NotExcludedEarly: GossipCheck, Invariant {
         return nil
     }
 
-    /// Whether the node has cause for a doubt, and the broker has neither registered nor answered a new probe here since. The cause
-    /// is a peer's report of a refusal. For a learned broker it is also a refusal here, or a close at any node.
-    private func seemsKilled(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
+    /// When the node last had cause for a doubt that can exclude the broker: a peer's report of a refusal. For a learned broker it
+    /// is also a refusal here, or a close at any node.
+    private func doubt(about broker: SimulatedBroker, at node: SimulatedNode) -> Int64? {
         let (cluster, wire) = (watch.cluster, watch.cluster.truth.wire[node, broker])
-        var causes = [wire.refusalReportedAt]
-        if cluster.truth.views[node.index][broker.index].token == nil {
-            causes += [wire.rejectedAt, cluster.truth.wire.closedEarlyAt[broker.index]]
+        guard cluster.truth.views[node.index][broker.index].token == nil, wire.copiedAt != nil else {
+            return wire.refusalReportedAt
         }
-        guard let reportedAt = causes.compactMap({ $0 }).max(), wire.registeredAt ?? 0 <= reportedAt else {
+        let closes = cluster.nodes.map { cluster.truth.wire[$0, broker].registrationClosedAt }.filter { $0 > 0 }
+        return (closes + [wire.refusalReportedAt, wire.rejectedAt].compactMap { $0 }).max()
+    }
+
+    /// Whether the broker has neither registered nor answered a new probe here since such a doubt.
+    private func seemsKilled(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
+        let wire = watch.cluster.truth.wire[node, broker]
+        guard let reportedAt = doubt(about: broker, at: node), wire.registeredAt ?? 0 <= reportedAt else {
             return false
         }
         // The answer to an earlier probe does not count, and the next one takes a round trip.
@@ -65,8 +71,8 @@ final class NotExcludedEarly: GossipCheck, Invariant {
     /// Whether some node has had answers from the broker for long enough to have reported them.
     private func lasts(_ broker: SimulatedBroker, _ cluster: Cluster) -> Bool {
         let recent = Duration.seconds(20)
-        // Only a sign from after a reported refusal can end the exclusion that it has caused.
-        let reportedAt = cluster.nodes.compactMap { cluster.truth.wire[$0, broker].refusalReportedAt }.max()
+        // Only a sign from after a doubt can end the exclusion that it has caused.
+        let reportedAt = cluster.nodes.compactMap { doubt(about: broker, at: $0) }.max()
         let age = min(recent, reportedAt.map { .nanoseconds(watch.time - $0) } ?? recent)
         let answers =
             watch.calm.duration > Self.relay && broker.host.isOn
