@@ -349,8 +349,8 @@ import Testing
             member("broker-b", 0, "x", #""provisional":true,"remainingMillis":0"#),
         ].joined(separator: ",")
         #expect(status.contains(#""brokers":[],"learned":[\#(list)],"obstacles":[],"topics":{"#))
-        #expect(
-            status.contains(#"{"brokers":0,"groups":2,"topics":2,"clusters":1,"learned":3}"#), "brokers are first-hand")
+        #expect(status.contains(#""topics":0,"clusters":0,"learned":3}"#), "the other totals are first-hand")
+        #expect(status.contains(#""servedTopics":2"#))
     }
 
     @Test("500 replicas of 20 topics each come and go one by one") func scales() {

@@ -144,20 +144,20 @@ struct InvariantTests {
     }
 
     /// Node 1 does not hear broker 1, and is filled by peers at which a topic was put on that broker by request.
-    @Test func whatWasHandedOverBeyondTheRegistrationGoes() {
+    @Test func aTopicThatARequestHasAddedStaysWithTheCopy() {
         var options = ClusterOptions(seed: 1)
         options.mode = .replicate
         let scenario = ScriptedCluster(options)
         scenario.at(0, .partition(.broker(0), .node(0), for: 600_000_000_000))
         scenario.at(70, .command(.registerTopic("single", broker: "broker-1", queues: 4), nodes: 6))
         scenario.at(75, .kill(.node(0), restartAfter: 1_000_000_000))
-        let broker = scenario.cluster.brokers[0]
-        let surplus = [80, 125].map { time in
+        let permissions = [80, 125].map { time in
             scenario.run(until: time)
-            let learned = scenario.cluster.nodes[0].node?.inspectTables { $0.learned(broker.replica) }
-            return learned.map { $0.summary.topicCount - broker.topics.count }
+            return scenario.cluster.nodes.map {
+                $0.node?.inspectTables { $0.inspectPermission("single", at: "broker-1") }
+            }
         }
-        #expect(surplus == [1, 0])
+        #expect(permissions == [[6, 6, 6], [6, 6, 6]])
     }
 
     /// Broker 1 is wiped at node 1, changes a topic, and is not heard there until the others have left its image.

@@ -189,7 +189,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
         return nil
     }
 
-    /// A handed-over slave comes with its master, even a suspect one, if that runs and its timeout is far at all peers.
+    /// A handed-over slave comes with its master, even a suspect one, if that is connected to all peers and its timeout is far.
     private func slaveWithoutMaster(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
         guard watch.time - node.startedAt < 3_000_000_000, watch.aged.allSatisfy({ $0 == 0 }),
             let server = node.node
@@ -199,7 +199,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
         {
             let isListed = cluster.peers[node.index].allSatisfy { peer in
                 let view = cluster.truth.views[peer][master.index]
-                return view.token != nil
+                return view.token != nil && cluster.truth.wire[cluster.nodes[peer], master].isRegistrationOpen
                     && (master.startedAt..<max(master.startedAt, node.startedAt)).contains(view.lastHeartbeat)
                     && watch.time - view.lastHeartbeat < master.timeout.wholeNanoseconds * 3 / 4
             }
