@@ -117,6 +117,7 @@ struct OpenDoubt {
     /// Whether the host's refusals arrive, but no close of the registration connection. Then a firewall sends them.
     private func isFirewall(_ observed: Observations) -> Bool {
         observed.isConnected && observed.isProbeable && isRejectedHere
+            || observed.isReachedOnlyByPeer && isRefusedHere && refusedPeers.isEmpty
     }
 
     /// Whether an open probe connection shows that the process exists. After a refusal it must be a new connection. A proxy also

@@ -7,20 +7,28 @@ struct RefusedCopyTests {
     private static let learned = BrokerID.of(ReplicaToken(number: 99))
 
     /// The node has two peers.
-    private func refused(isConnectedAtPeer: Bool = true) -> Bench {
+    private func refused(isConnectedAtPeer: Bool = true, hasAnswered: Bool = true) -> Bench {
         let bench = Bench(FailureDetector(policy: .protect), peers: 2, port: nil)
         bench.learn(Self.learned)
         bench.handle(.broker(Self.learned, .portWitnessed))
         bench.handle(.broker(Self.learned, .target(ProbeTarget(Address(host: "10.0.0.9", port: 10_911)))))
+        if hasAnswered {
+            bench.wait(.seconds(3)) { bench.answer() }
+            bench.end(.closed)
+        }
         bench.end(.refused)
         bench.handle(.broker(Self.learned, .peer(.connection(isOpen: isConnectedAtPeer))))
-        bench.wait(.seconds(10)) { bench.end(.refused) }
+        bench.wait(.seconds(6)) { bench.end(.refused) }
         return bench
     }
 
     @Test(arguments: [false, true]) func itStaysWhileItIsConnectedToAPeer(isConnected: Bool) {
         let bench = refused(isConnectedAtPeer: isConnected)
         #expect(bench.detector.report(Self.learned)?.state == (isConnected ? .unreachable : nil))
+    }
+
+    @Test func aPortThatHasNeverAnsweredIsOnlySilent() {
+        #expect(refused(hasAnswered: false).detector.report(Self.learned)?.state == .alive)
     }
 
     @Test func itIsDeadWhenThatConnectionCloses() {

@@ -207,6 +207,11 @@ struct HandoverHistory {
             RequestCode.wipeWritePermOfBroker, RequestCode.wipeWritePermOfBroker, RequestCode.addWritePermOfBroker,
             RequestCode.deleteTopicInNameServer, RequestCode.registerTopicInNameServer,
         ][any(5)]
+        // Tools add topics with request 217. An image does not show whether the next registration would overwrite other values.
+        let isRegistered = brokers.contains {
+            $0.name == group && $0.registration.topics.contains { $0.topicName == topic }
+        }
+        if code == RequestCode.registerTopicInNameServer, isRegistered { return }
         for node in nodes { _ = node.call(code, ["brokerName": group, "topic": topic], body: body) }
         log.append("request \(code) for \(group), \(topic)")
     }

@@ -304,7 +304,9 @@ extension CoreNode {
             return "an image that does not decode"
         }
         let hash = images.registrationHash(of: 0, RegistrationFields(summary), under: ImageModel.hash)
-        return hash == summary.registrationHash && images.topicCount(of: 0) == summary.topicCount
+        var count = 0
+        images.forEachTopic(of: 0) { _, topic in count += topic.marks.isExtra ? 0 : 1 }
+        return hash == summary.registrationHash && count == summary.topicCount
             ? nil : "an image of \(registration.address!) with another hash\n"
     }
 }

@@ -37,6 +37,8 @@ struct RareSeedTests {
         (92_000_027, .replicate, nil),
         // A broker is killed while all nodes have only a copy of it.
         (61, .protect, 400), (1_078, .replicate, 590),
+        // A peer restarts, and then a broker that it had is killed.
+        (21, .replicate, 270),
     ]
 
     @Test(.slow, arguments: runs)

@@ -81,7 +81,10 @@ final class Witnesses: GossipPart {
 
     /// Whether a connected peer has last reported an open registration connection of the replica.
     func hasConnection(to replica: UInt64) -> Bool {
-        peers.contains { $0.link != nil && evidence[replica, from: $0.number]?.isConnected == true }
+        peers.contains { peer in
+            guard peer.link != nil, let known = evidence[replica, from: peer.number] else { return false }
+            return known.isConnected && known.incarnation == peer.incarnation
+        }
     }
 
     /// Makes the evidence older by the time that a clock has lost.

@@ -44,7 +44,12 @@ struct Copies {
         copies[id]?.deletions[topic] = end
     }
 
-    func deletedTopics(of id: LiveID) -> [String] { copies[id]?.deletions.keys.sorted() ?? [] }
+    /// The deleted topics that a new image still has. The other deletions end, so that the broker can create those topics again.
+    mutating func deletedTopics(of id: LiveID, in image: LearnedImage) -> [String] {
+        guard let deletions = copies[id]?.deletions.filter({ image.has($0.key) }) else { return [] }
+        copies[id]?.deletions = deletions
+        return deletions.keys.sorted()
+    }
 
     /// Ends the deletions that peers have had time to follow, and returns the copies that had any.
     mutating func endDeletions(now: Instant) -> [LiveID] {

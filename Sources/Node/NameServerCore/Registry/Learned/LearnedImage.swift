@@ -48,6 +48,8 @@ struct LearnedImage {
         return body
     }
 
+    func has(_ topic: String) -> Bool { topics.contains { $0.name == topic } }
+
     var version: DataVersion {
         let version = replica.summary.version
         return DataVersion(counter: version.counter, timestamp: version.timestamp, stateVersion: version.stateVersion)
