@@ -144,20 +144,18 @@ struct InvariantTests {
     }
 
     /// Node 1 does not hear broker 1, and is filled by peers at which a topic was put on that broker by request.
-    @Test func aTopicThatARequestHasAddedStaysWithTheCopy() {
+    @Test func whatWasHandedOverBeyondTheRegistrationGoes() {
         var options = ClusterOptions(seed: 1)
         options.mode = .replicate
         let scenario = ScriptedCluster(options)
         scenario.at(0, .partition(.broker(0), .node(0), for: 600_000_000_000))
         scenario.at(70, .command(.registerTopic("single", broker: "broker-1", queues: 4), nodes: 6))
         scenario.at(75, .kill(.node(0), restartAfter: 1_000_000_000))
-        let permissions = [80, 125].map { time in
-            scenario.run(until: time)
-            return scenario.cluster.nodes.map {
-                $0.node?.inspectTables { $0.inspectPermission("single", at: "broker-1") }
-            }
+        scenario.run(until: 125)
+        let permissions = ["topic-0", "single"].map { topic in
+            scenario.cluster.nodes.map { $0.node?.inspectTables { $0.inspectPermission(topic, at: "broker-1") } }
         }
-        #expect(permissions == [[6, 6, 6], [6, 6, 6]])
+        #expect(permissions == [[6, 6, 6], [nil, 6, 6]])
     }
 
     /// Broker 1 is wiped at node 1, changes a topic, and is not heard there until the others have left its image.
