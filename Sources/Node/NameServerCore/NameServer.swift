@@ -57,8 +57,8 @@ package struct NameServer: ~Copyable {
 
     /// The shell's warnings, for the node's status.
     package var warnings: [NodeWarning] = []
-    /// The node's findings for its next status.
-    package var reportedFindings: [NodeFinding]?
+    /// The node's findings for its next status, and those of them that are not about the tables.
+    package var reportedFindings: (all: [NodeFinding], own: [NodeFinding])?
     /// For the first-hand brokers that do not register from the IP address that they advertise: the one that they do.
     package var otherSources: [BrokerID: String] = [:]
 

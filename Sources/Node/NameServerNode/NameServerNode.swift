@@ -312,7 +312,7 @@ package final class NameServerNode {
         case RequestCode.getNodeStatus:
             core.warnings = ReadinessReport(self).problems
             core.scanTopics(now: platform.now, wallTime: platform.wallTime)
-            core.reportedFindings = findings.all()
+            core.reportedFindings = (findings.all(), findings.own)
             core.sharedSettings = settingsInForce.report(to: origin)
         case RequestCode.getAllKVConfig:
             return respond { $0.append(KVConfigFile(configTable: core.keyValueTable).encoded()) }

@@ -81,7 +81,7 @@ final class NodeFindings {
     func all(mayLag: Bool = false) -> [NodeFinding] { list.update(at: node, own: own, mayLag: mayLag) }
 
     /// The findings that follow from no member of the node's status. Add a new one here.
-    private var own: [NodeFinding] { current.map { NodeFinding($0, sinceMillis: $1?.wholeMilliseconds) } }
+    var own: [NodeFinding] { current.map { NodeFinding($0, sinceMillis: $1?.wholeMilliseconds) } }
 
     private var current: [(statement: Statement, since: Duration?)] {
         let now = node.platform.now
