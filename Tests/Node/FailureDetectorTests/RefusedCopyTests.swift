@@ -39,6 +39,14 @@ struct RefusedCopyTests {
         #expect(bench.detector.report(Self.learned) == nil)
     }
 
+    @Test(arguments: [0, 1]) func itIsDeadWhenTheLastPeerIsLost(seconds: Int) {
+        let bench = refused()
+        bench.wait(.seconds(seconds))
+        bench.handle(.connectedPeers(0))
+        bench.wait(.milliseconds(1))
+        #expect(bench.detector.report(Self.learned) == nil)
+    }
+
     @Test func itIsBackWithAnAnswer() {
         let bench = refused()
         bench.wait(.seconds(3)) { bench.answer() }

@@ -39,6 +39,10 @@ struct RareSeedTests {
         (61, .protect, 400), (1_078, .replicate, 590),
         // A peer restarts, and then a broker that it had is killed.
         (21, .replicate, 270),
+        // A node loses its peers, and then a broker is killed that it has only a copy of.
+        (171_000_215, .replicate, 180),
+        // A node gets a wipe from one peer, a moment before it learns that the other one is ready too.
+        (170_000_159, .protect, 80),
     ]
 
     @Test(.slow, arguments: runs)

@@ -164,9 +164,10 @@ struct Situation {
     }
 
     /// A registration ends a command if the broker has left all nodes since, or its connection to this one has closed.
+    /// A later handover can bring the command from a peer.
     private func hasEnded(_ command: Int64) -> Bool {
         if let left = cluster.truth.leftAt[broker.index], command < left, left < wire.registeredAt ?? 0 { return true }
-        guard let (at, after) = wire.reconnection else { return false }
+        guard let (at, after) = wire.reconnection, at > wire.handedOverAt ?? 0 else { return false }
         return max(command, after) < broker.startedAt && broker.startedAt < at
             || command < after
     }
