@@ -110,7 +110,8 @@ extension Gossip {
 
     // MARK: The failure detector and the clock
 
-    package var connectedPeers: Int { peers.count { $0.link != nil } }
+    /// How many peers have a link, and have sent something within `peerSilence`.
+    package func connectedPeers(now: Instant) -> Int { connectedPeers(within: settings.peerSilence, now: now) }
 
     /// Whether this node and its connected peers are more than half of the cluster.
     ///
@@ -126,10 +127,11 @@ extension Gossip {
     }
 
     private func hasMajority(of nodes: Int, within silence: Duration, now: Instant) -> Bool {
-        let connected = peers.count { peer in
-            peer.link.flatMap { links.open[$0] }.map { now - $0.lastReceived < silence } ?? false
-        }
-        return 2 * (connected + 1) > max(nodes, peers.count(where: context.isMember) + 1)
+        2 * (connectedPeers(within: silence, now: now) + 1) > max(nodes, peers.count(where: context.isMember) + 1)
+    }
+
+    private func connectedPeers(within silence: Duration, now: Instant) -> Int {
+        peers.count { peer in peer.link.flatMap { links.open[$0] }.map { now - $0.lastReceived < silence } ?? false }
     }
 
     /// Asks the peers when a replica last answered them. A doubt is passed on first.
