@@ -43,6 +43,10 @@ struct RareSeedTests {
         (171_000_215, .replicate, 180),
         // A node gets a wipe from one peer, a moment before it learns that the other one is ready too.
         (170_000_159, .protect, 80),
+        // A peer's probe connection to a hung copy is reset.
+        (170_000_258, .protect, 1_200),
+        // Two brokers share a name and an address, and the one with the older connection is ignored.
+        (170_000_399, .protect, 1_020),
     ]
 
     @Test(.slow, arguments: runs)

@@ -24,6 +24,8 @@ struct Heartbeats {
     private var unanswered: [UInt64: [Int32: Entry]] = [:]
     /// By a name and an id: the addresses that have claimed them. A node acknowledges the loser's registration, and ignores it.
     private var claims: [String: Set<String>] = [:]
+    /// By `Wire.sender`: the newest connection that it has registered over. The same may happen to a registration over an older one.
+    private var newest: [String: SimulatedStream] = [:]
 
     func awaitsAnswer(on stream: SimulatedStream) -> Bool { unanswered[stream.id] != nil }
 
@@ -46,6 +48,9 @@ struct Heartbeats {
                 cluster: cluster, name: name, id: header.integer("brokerId") ?? 0, address: address),
             sender: Wire.sender(name, address), timeout: timeout.wholeNanoseconds, heardAt: time)
         claims[place(of: entry), default: []].insert(address)
+        if newest[entry.sender].map({ $0.id < stream.id || $0.phase != .open }) != false {
+            newest[entry.sender] = stream
+        }
         if !header.isOneway { unanswered[stream.id, default: [:]][header.opaque] = entry }
         // Until the answer, either this registration or the earlier one holds.
         mayHaveRemoved(address)
@@ -60,7 +65,8 @@ struct Heartbeats {
     mutating func answered(_ header: borrowing CommandHeader, on stream: SimulatedStream) {
         guard var entry = unanswered[stream.id]?.removeValue(forKey: header.opaque) else { return }
         if unanswered[stream.id]?.isEmpty == true { unanswered[stream.id] = nil }
-        guard header.code == ResponseCode.success, claims[place(of: entry)]?.count == 1 else { return }
+        guard header.code == ResponseCode.success, claims[place(of: entry)]?.count == 1, newest[entry.sender] === stream
+        else { return }
         entry.connection = stream
         entries[entry.broker.address]?.removeAll {
             $0.sender == entry.sender && $0.broker.cluster == entry.broker.cluster

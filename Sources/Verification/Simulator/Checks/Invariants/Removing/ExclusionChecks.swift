@@ -46,14 +46,16 @@ final class NotExcludedEarly: GossipCheck, Invariant {
     }
 
     /// When the node last had cause for a doubt that can exclude the broker: a peer's report of a refusal. For a learned broker it
-    /// is also a refusal here, or a close at any node.
+    /// is also a refusal or a close at any node.
     private func doubt(about broker: SimulatedBroker, at node: SimulatedNode) -> Int64? {
         let (cluster, wire) = (watch.cluster, watch.cluster.truth.wire[node, broker])
         guard cluster.truth.views[node.index][broker.index].token == nil, wire.copiedAt != nil else {
             return wire.refusalReportedAt
         }
-        let closes = cluster.nodes.map { cluster.truth.wire[$0, broker].registrationClosedAt }.filter { $0 > 0 }
-        return (closes + [wire.refusalReportedAt, wire.rejectedAt].compactMap { $0 }).max()
+        let ends = cluster.nodes.map { cluster.truth.wire[$0, broker] }.flatMap {
+            [$0.registrationClosedAt, $0.rejectedAt]
+        }
+        return (ends + [wire.refusalReportedAt]).compactMap { $0 }.filter { $0 > 0 }.max()
     }
 
     /// Whether the broker has neither registered nor answered a new probe here since such a doubt.
