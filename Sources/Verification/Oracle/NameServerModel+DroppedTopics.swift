@@ -1,5 +1,6 @@
 // In `protect` and `replicate`, queues that their master no longer has become read-only. The proof is a whole table: the same
-// registration on one connection for half a heartbeat period, with no other in between.
+// registration on one connection for half a heartbeat period, with no other in between. A node may also accept a table
+// that has only grown, and may wait while another connection registers the same master.
 //
 // A proof at this node says which queues must be read-only. A proof at any node says which may be, because copies carry the mark.
 
@@ -16,12 +17,22 @@ struct Repetition {
     var isNoted = false
 }
 
+/// The registrations of one broker since the last table that lacked a topic of the ones before.
+struct Growth {
+    var topics: Set<String>
+    var connection: UInt64
+    /// When that table was answered.
+    var since: Instant
+}
+
 extension NameServerModel {
     /// By so much the node's dates of two registrations may differ from the model's, because a large one is applied in steps.
     private static let datingSlack = Duration.milliseconds(200)
 
     /// Call it after the model has applied a registration.
     mutating func noteRepetition(of new: Registration, by sender: [String?]) {
+        noteGrowth(of: new, by: sender)
+        if new.id == 0 { masterConnections[new.name, default: [:]][new.connection] = now }
         guard let rules, new.id == 0, new.table.topics.count > 1 else {
             repetitions[sender] = nil
             return
@@ -38,6 +49,11 @@ extension NameServerModel {
             rules.hearsay.noteWhole(new.table, of: new.name)
         }
         guard now - run.since >= half + Self.datingSlack, pause == nil else { return }
+        let inUse = (masterConnections[new.name] ?? [:]).filter { connection, registeredAt in
+            senders[connection] != nil && now - registeredAt < rules.heartbeat * 13 / 6 + Self.datingSlack
+        }
+        masterConnections[new.name] = inUse
+        guard inUse.keys.allSatisfy({ $0 == new.connection }) else { return }
         withGroup(new.name) { groups in
             let missing = Set(groups.all.flatMap(\.topics.keys)).subtracting(new.table.keys)
                 .filter { !rules.hearsay.wasAdded($0, to: new.name) }
@@ -50,6 +66,27 @@ extension NameServerModel {
                     group.dropped[topic] = now + Self.datingSlack
                 }
             }
+        }
+    }
+
+    /// Only a registration with RocketMQ's mark of a round counts as a table here.
+    private mutating func noteGrowth(of new: Registration, by sender: [String?]) {
+        guard let rules, new.id == 0 else {
+            growths[sender] = nil
+            return
+        }
+        guard new.table.topics.count > 1, new.table.keys.contains("SELF_TEST_TOPIC") else {
+            growths[sender]?.topics.formUnion(new.table.keys)
+            return
+        }
+        var growth = Growth(topics: Set(new.table.keys), connection: new.connection, since: now)
+        if let old = growths[sender], old.connection == new.connection, old.topics.isSubset(of: growth.topics) {
+            growth.since = old.since
+        }
+        growths[sender] = growth
+        let pause = pauses.first { $0.upperBound >= growth.since }
+        if now - min(growth.since, pause?.lowerBound ?? now) >= rules.heartbeat / 2 - Self.datingSlack {
+            rules.hearsay.noteWhole(new.table, of: new.name)
         }
     }
 }

@@ -10,7 +10,7 @@ extension CoreNode {
     }
 
     /// The last letter of each group in the route, in upper case if it has the write bit.
-    fileprivate func writers(_ topic: String) -> String {
+    func writers(_ topic: String) -> String {
         (routeData(topic)?.queueDatas ?? []).map {
             $0.perm & PermissionBits.write == 0 ? String($0.brokerName.suffix(1)) : $0.brokerName.suffix(1).uppercased()
         }.joined()
@@ -76,7 +76,7 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
             node.pass(.seconds(20))
             switch interruption {
             case .piece: node.register(masterA("X", "Y", version: 2))
-            case .increment: node.register(masterA("Carts", version: 2))
+            case .increment: node.register(masterA("X", version: 2))
             case .newVersion: table.version.counter = Int64(2 + round)
             case .newConnection: connection += 1
             case .refusedByLimit:

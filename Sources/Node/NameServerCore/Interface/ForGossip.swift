@@ -76,7 +76,7 @@ extension NameServer {
     ///   - heartbeat: the brokers' usual time between two registrations.
     package mutating func trackFirstHand(hash: KeyedHash, heartbeat: Duration = .seconds(30)) {
         precondition(registry.firstHand == nil && registry.tables.live.count == 0, "tracking starts too late")
-        registry.proofs.duration = heartbeat / 2
+        registry.proofs.period = heartbeat
         registry.firstHand = FirstHandTracking(hash: hash)
         registry.tables.trackSilence()
         keyValues.keepDigest(hash)

@@ -33,8 +33,9 @@ final class StaleQueues {
         guard let master = tables.master(of: group) else { return [] }
         let (entry, count) = (tables.live[master], tables.groups[group].topicCount)
         let dropped = tables.droppedTopics(of: group)
-        // The record of a copy is one image, which shows no rounds.
-        guard !entry.isCopy, entry.applied.underWay == 0, let known = entry.topics.registered else { return dropped }
+        // The record of a copy is one image, which shows no rounds. With a rival, the rounds may be another broker's.
+        guard !entry.isCopy, entry.rivals.isEmpty, entry.applied.underWay == 0, let known = entry.topics.registered
+        else { return dropped }
         let hasNamedAll = entry.topics.current.count == count || known.count == count && !entry.topics.mayHaveDeleted
         if hasNamedAll, tables.isUntouched(since: master) { return dropped }
         return tables.topics(of: group, outside: known).union(dropped)

@@ -54,14 +54,16 @@ struct ReplicaTopics {
     private var inPieces = 0
     /// How many topics at the end the last registration has named.
     private var lastCount = 0
-    /// Whether the last registration named the same topics as the one before.
-    private(set) var hasNamedSameTopics = false
+    /// How many topics at the end the last table and all registrations since have named; nil if the record lacks some of them.
+    private var sinceTable: Int?
+    /// Whether the last registration named all topics that `sinceTable` had before it.
+    private(set) var hasNamedAllSinceTable = false
     /// Whether the last registration can be the whole table: it has several topics, the mark of a round, and all are in `ids`.
     private(set) var mayHaveNamedAll = false
     /// Whether the current span has had a registration that `mayEndRound`.
     private var hasTable = false
     /// Whether a registration of several topics has named SELF_TEST_TOPIC.
-    private var marksRounds = false
+    private(set) var marksRounds = false
     /// Whether the tables may lack some of `ids`.
     private(set) var mayHaveDeleted = false
     /// The last QUERY_DATA_VERSION with the current DataVersion. It restarts the window, because no table need follow an increment.
@@ -130,6 +132,8 @@ struct ReplicaTopics {
             spans[index].namedAt = lastNamedAt ?? .distantFuture
         }
         if haveEntered != self.haveEntered { forgetText() }
+        // Without the mark of a round, only an unchanged DataVersion shows that a registration is no batch of changes.
+        if !marksRounds { sinceTable = nil }
         spans.append(Span(number: currentSpan + 1))
         (inPieces, hasTable, self.haveEntered) = (0, false, haveEntered)
     }
@@ -153,8 +157,8 @@ struct ReplicaTopics {
         spans[spans.count - 1].count += ids.count - known
         if unnumbered > 0 { lastUnrecorded = currentSpan }
         let mayEndRound = body.topicCount != 1 && mayEndRound(naming: named, names)
-        hasNamedSameTopics = total == lastCount && ids.count == known && sorted.first?.lowerBound == known - total
         (lastCount, mayHaveNamedAll) = (total, mayEndRound && total > 1 && unnumbered == 0)
+        followTable(naming: named, known: known)
         if mayEndRound {
             (hasTable, firstRegistered) = (true, max(firstRegistered, 1))
             // A round ends when a table or a piece has only topics of that round. A batch of changes is neither.
@@ -179,6 +183,15 @@ struct ReplicaTopics {
         }
         if !body.mappingInfos.isEmpty { image?.take(body.mappingInfos, of: Set(ids), names) }
         return isPiece
+    }
+
+    /// Updates `sinceTable` before the topics at these places move to the end. The record had `known` topics before.
+    private mutating func followTable(naming places: [Range<Int>], known: Int) {
+        let lacking = sinceTable.map { count in
+            places.reduce(count) { $0 - $1.clamped(to: known - count..<known).count }
+        }
+        hasNamedAllSinceTable = lacking == 0
+        sinceTable = mayHaveNamedAll ? lastCount : unnumbered > 0 ? nil : lacking.map { $0 + lastCount }
     }
 
     /// False if the broker has marked its rounds before, and these places lack the mark.
@@ -295,6 +308,7 @@ struct ReplicaTopics {
 
     /// Removes `outdated` topics at ascending places.
     private mutating func remove(at places: [Range<Int>], _ names: inout Names) {
+        if let count = sinceTable, places.contains(where: { $0.upperBound > ids.count - count }) { sinceTable = nil }
         for place in places.joined() {
             image?.subtract(ids[place], at: place, name: names.bytes(of: ids[place]))
             names.release(ids[place])

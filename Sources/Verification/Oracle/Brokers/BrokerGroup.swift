@@ -51,8 +51,8 @@ struct LiveBroker: Hashable {
     /// What it registered, if to register it again would change no topic.
     var standing = Standing()
 
-    /// What request 322 returns. Nil makes the broker register its table.
-    var knownVersion: DataVersion? { awaitsTable ? nil : version }
+    /// What request 322 returns. Nil makes the broker register its table, which one that has lost its id must not do.
+    func knownVersion(hasID: Bool) -> DataVersion? { awaitsTable || isVersionVoid && hasID ? nil : version }
 
     /// Who has lost its connection goes on over the one that it is heard on.
     mutating func hear(at now: Instant, on other: UInt64) {

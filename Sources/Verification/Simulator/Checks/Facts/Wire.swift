@@ -54,6 +54,8 @@ final class Wire {
     private(set) var received: [Heartbeats]
     /// By broker: when a registration connection that was not idle for the whole timeout last closed, at any node.
     private(set) var closedEarlyAt: [Int: Int64] = [:]
+    /// By node, then broker name: the last registration with id 0, and the last one over another connection that was still open then.
+    private var masters: [[String: (stream: SimulatedStream, time: Int64, rivalTime: Int64?)]]
     /// By `KeyedHash.replica`: the brokers whose ports have refused or closed the probe of a node without a registration connection.
     private var refusing: [UInt64: Int] = [:]
     private static let heartbeatCodes = [
@@ -76,6 +78,7 @@ final class Wire {
         brokers = Dictionary(uniqueKeysWithValues: cluster.allBrokers.map { ($0.host.ip, $0.index) })
         received = cluster.nodes.map { _ in Heartbeats() }
         contacts = cluster.nodes.map { _ in [:] }
+        masters = cluster.nodes.map { _ in [:] }
         cluster.world.onRead = { [unowned self] in note($0, on: $1) }
         cluster.world.onAnswer = { [unowned self] in noteAnswers(in: $0, on: $1) }
         cluster.world.onClose = { [unowned self] in noteClose(of: $0) }
@@ -91,8 +94,11 @@ final class Wire {
         return commands["\(request.code) \(request["topic"] ?? request["brokerName"] ?? "")"]
     }
 
+    /// When another connection than the present one last registered the group's master at the node.
+    func rivalRegistration(of name: String, at node: SimulatedNode) -> Int64? { masters[node.index][name]?.rivalTime }
+
     /// Call when the node's process has ended.
-    func forget(_ node: Int) { (contacts[node], received[node]) = ([:], Heartbeats()) }
+    func forget(_ node: Int) { (contacts[node], received[node], masters[node]) = ([:], Heartbeats(), [:]) }
 
     private func note(_ bytes: UnsafeRawBufferPointer, on stream: SimulatedStream) {
         guard stream.platform.owner >= 0, !stream.platform.isShadow, !bytes.isEmpty else { return }
@@ -159,6 +165,13 @@ final class Wire {
             {
                 heartbeats[Self.sender(name, address)] = time
                 received[node.index].read(header, on: stream, usualTimeout: cluster.options.timeout)
+            }
+            if header.code == RequestCode.registerBroker, header.integer("brokerId") == 0,
+                let name = header.string("brokerName")
+            {
+                let last = masters[node.index][name]
+                let isRival = last?.stream !== stream && last?.stream.phase == .open
+                masters[node.index][name] = (stream, time, isRival ? last?.time : last?.rivalTime)
             }
             // Gossip can carry an unregistration to every node.
             if header.code == RequestCode.unregisterBroker, let address = header.string("brokerAddr") {

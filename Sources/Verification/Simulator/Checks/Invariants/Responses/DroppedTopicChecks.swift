@@ -48,7 +48,8 @@ final class DroppedTopicsClose: GossipCheck, Invariant {
         return nil
     }
 
-    /// Whether the node has read the master's present table for half a period, while nothing disturbed the two.
+    /// Whether the node has read the master's present table for half a period, while nothing disturbed the two and no other
+    /// connection was registering that master.
     private func hasProof(of master: SimulatedBroker, at node: SimulatedNode) -> Bool {
         let (cluster, key) = (watch.cluster, [node.index, master.index])
         let (wire, resumedAt) = (cluster.truth.wire[node, master], cluster.truth.resumedAt)
@@ -62,6 +63,11 @@ final class DroppedTopicsClose: GossipCheck, Invariant {
         guard last > change + Self.underWay else { return false }
         let first = known.flatMap { $0.lowerBound > change ? $0.lowerBound : nil } ?? last
         runs[key] = first...last
+        if let rival = cluster.truth.wire.rivalRegistration(of: master.replica.name, at: node),
+            known?.upperBound ?? 0 <= rival + (cluster.options.heartbeat * 13 / 6).wholeNanoseconds + Self.underWay
+        {
+            return false
+        }
         // The run of the look before, because a large registration is applied in steps.
         return known?.lowerBound == first
             && known?.upperBound ?? 0 > first + (cluster.options.heartbeat / 2).wholeNanoseconds + Self.underWay
