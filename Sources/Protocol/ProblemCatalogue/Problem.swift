@@ -434,8 +434,9 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 kind: .masterless, alert: "HearsayGroupWithoutMaster",
                 sentence: Text(
                     "broker group {subject} has no master: {subject}:0 answers no node, and is excluded wherever a topic has "
-                        + "another writable broker",
-                    "Broker 组 {subject} 没有 Master：{subject}:0 对所有节点均无响应；只要 Topic 还有其他可写的 Broker，就不再向它发送消息"))
+                        + "another writable broker[, except in ordered topics ({topics*})]",
+                    "Broker 组 {subject} 没有 Master：{subject}:0 对所有节点均无响应；只要 Topic 还有其他可写的 Broker，就不再向它发送消息[，顺序 Topic（{topics*}）除外]"
+                ))
         case .contested:
             Entry(
                 kind: .duplicateID, level: .critical, alert: "HearsayBrokersContested", metricLabel: "contested",
@@ -462,7 +463,9 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
         case .excludedBroker:
             Entry(
                 kind: .silentBroker, alert: "HearsayBrokersAside", metricLabel: "excluded",
-                sentence: Text("{subject} answers no node, and is excluded from routes", "{subject} 对所有节点均无响应，已从路由中摘除"))
+                sentence: Text(
+                    "{subject} answers no node, and is excluded from routes[, except in ordered topics ({topics*})]",
+                    "{subject} 对所有节点均无响应，已从路由中摘除[，顺序 Topic（{topics*}）除外]"))
         case .silentPort:
             Entry(
                 alert: "HearsayBrokerPortSilent",

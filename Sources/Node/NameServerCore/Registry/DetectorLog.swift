@@ -59,7 +59,7 @@ struct DetectorLog {
                 + (wasPaused ? "this node was paused" : "a peer has received one")
             return (.held, wasPaused ? .keptAfterPause(silentMillis: age) : .keptByPeer(silentMillis: age), text)
         case .lease: return (.released, .released, "sends heartbeats to this node again")
-        case .probe, .consultPeers, .transition, .outage: return nil
+        case .probe, .consultPeers, .transition, .outage, .exclusionChanged: return nil
         }
     }
 }

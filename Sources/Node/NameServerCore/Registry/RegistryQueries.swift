@@ -66,6 +66,7 @@ extension BrokerRegistry {
             var replica = ServedGroup.Replica(
                 id: slot.brokerID, address: tables.names.addresses.text(of: slot.address), broker: broker,
                 isExcluded: broker.map { detector.isExcluded($0) } ?? false,
+                mayReturn: broker.map { detector.isOnlySilent($0) } ?? false,
                 isSilent: broker.map { detector.isDrained($0) } ?? false)
             // Apache looks filter servers up under the group's cluster, not the replica's (protocol.md 2.6 step 2).
             if let owner = tables.live(of: ReplicaKey(cluster: group.cluster, group: id, address: slot.address)) {

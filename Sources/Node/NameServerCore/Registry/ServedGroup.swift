@@ -9,6 +9,8 @@ struct ServedGroup {
         var broker: BrokerID?
         /// Whether the failure detector has excluded it from routes.
         var isExcluded: Bool
+        /// Whether it is excluded although nothing shows that its process has ended.
+        var mayReturn: Bool
         /// Whether the failure detector has drained it.
         var isSilent: Bool
         var filterServers: [String] = []

@@ -78,3 +78,8 @@ struct RouteEntry {
         allowsActingMaster && !hasMaster && group.served.actsAsMaster && permission & PermissionBits.write == 0
     }
 }
+
+extension QueueSettings {
+    /// Stands for the queues of any topic where only the group matters. It has all permission bits.
+    static let anyWritable = QueueSettings(readQueues: 1, writeQueues: 1, permission: ~0, systemFlag: 0)
+}

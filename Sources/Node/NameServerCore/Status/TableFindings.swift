@@ -49,7 +49,7 @@ extension NameServer {
         var found = BrokerList.silent(in: registry.tables, now: now).map {
             NodeFinding(.silentAtNode, $0, [.seconds: $1.inSeconds], sinceMillis: $1.wholeMilliseconds)
         }
-        found += excludedBrokers.map { NodeFinding(.excludedBroker, $0) }
+        found += exclusionFindings
         let (silent, unprobed) = portProblems(now: now)
         found += silent.map { NodeFinding(.silentPort, $0) }
         // One firewall usually hides all brokers, so they are one problem.

@@ -56,6 +56,11 @@ struct BrokerDiagnosis: Sendable {
         if !state.isAlive, state != .undecided { brokenPart?.lastAddress = lastAddress }
     }
 
+    /// The `vacancy` in words.
+    func statement(ofVacancy problem: Problem) -> Statement {
+        Statement(problem, key.name, [.topics: failure?.statement.values[.topics]])
+    }
+
     /// The nodes whose link has this state, sorted.
     func nodes(whoseLinkIs state: PartState) -> [String] { links.filter { $0.value == state }.keys.sorted() }
 
@@ -73,8 +78,20 @@ struct BrokerDiagnosis: Sendable {
         guard state != .gone, let entry = known.first(where: { !$0.isRemoved }) else {
             return failure(.lostBroker, known.last(where: \.isRemoved))
         }
-        if known.contains(where: { $0.kind == .excluded }) { return failure(.excludedBroker, entry) }
+        if known.contains(where: { $0.kind == .excluded }) {
+            var excluded = failure(.excludedBroker, entry)
+            excluded?.statement.values[.topics] = orderedTopics(rule.readings)
+            return excluded
+        }
         return entry.isLate ? failure(.silentBroker, entry) : nil
+    }
+
+    /// The ordered topics in which any node keeps its queues although it is excluded, in words; nil if there are none.
+    private func orderedTopics(_ readings: [NodeReading]) -> String? {
+        let findings = readings.flatMap { $0.status?.openFindings.items ?? [] }.filter {
+            $0.problem == .excludedBroker && $0.broker == key.name && $0.id == key.id
+        }
+        return findings.isEmpty ? nil : findings.merged.statement.values[.topics]
     }
 
     /// Nil for a group that is meant to be read-only.
@@ -107,7 +124,7 @@ struct BrokerDiagnosis: Sendable {
         case .drainedAndStopped where key.id == 0: return Statement(.stoppedMaster, key.name)
         default: break
         }
-        if let vacancy, vacancy != .actingMaster { return Statement(vacancy, key.name) }
+        if let vacancy, vacancy != .actingMaster { return statement(ofVacancy: vacancy) }
         if state == .stopped || state == .drainedAndStopped { return Statement(.stoppedBroker, "\(key)") }
         if let failure { return failure.statement }
         if let vacancy { return Statement(vacancy, key.name) }

@@ -125,7 +125,7 @@ struct ClusterJudgement {
             }
             let vacancy = broker.vacancy.map { problem in
                 ClusterFinding(
-                    Statement(problem, broker.key.name), since: departure(of: broker.key),
+                    broker.statement(ofVacancy: problem), since: departure(of: broker.key),
                     cluster: rows.first { $0.name == broker.key.name && $0.id != 0 }?.cluster,
                     blaming: broker.brokenPart)
             }

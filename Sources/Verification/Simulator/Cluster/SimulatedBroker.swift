@@ -81,7 +81,14 @@ public final class SimulatedBroker: SimulatedMachine {
         super.init(on: host, seed: seed)
     }
 
-    private static func topic(_ name: String) -> TopicConfig { TopicConfig(name, readQueues: 4, writeQueues: 4) }
+    /// It has the type FIFO, which only brokers of 5.x register.
+    package static let orderedTopic = "topic-3"
+
+    private static func topic(_ name: String) -> TopicConfig {
+        var topic = TopicConfig(name, readQueues: 4, writeQueues: 4)
+        if name == orderedTopic { topic.attributes = ["message.type": "FIFO"] }
+        return topic
+    }
 
     /// The topic that no other group has, and no operator touches by name.
     var ownTopic: String { "only-\(identity.name)" }

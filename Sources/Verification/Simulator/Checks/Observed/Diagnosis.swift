@@ -54,6 +54,7 @@ struct Diagnosis {
     private var mustLoseWriteBit: Bool {
         let isSpared = server.inspectTables { tables in
             tables.detector.isOutage || tables.keyValueTable["ORDER_TOPIC_CONFIG"]?[difference.topic] != nil
+                || difference.topic == SimulatedBroker.orderedTopic
         }
         return difference.use == .send && facts.cluster.options.mode == .protect && !view.isServedByShadow && !isSpared
             && difference.writable.contains { !node.isDrained($0) && !node.excludesMaster(of: $0) }

@@ -97,7 +97,7 @@ final class OneView: Invariant {
     }
 
     /// But that a slave may act under the id 0, that an excluded master stays listed beside a slave that cannot, and that excluded
-    /// masters are restored if no other master takes sends.
+    /// masters are restored if no other master takes sends, or the topic is ordered.
     private func replicas(of route: TopicRouteData?, _ topic: String, _ all: ClusterInfo, _ node: SimulatedNode)
         -> String?
     {
@@ -106,7 +106,8 @@ final class OneView: Invariant {
             return nil
         }
         let writable = route?.writableGroups ?? []
-        let restored = writable.allSatisfy { all.brokerAddrTable[$0]?.brokerAddrs[0] == nil } ? writable : []
+        let silent = writable.filter { all.brokerAddrTable[$0]?.brokerAddrs[0] == nil }
+        let restored = silent == writable || topic == SimulatedBroker.orderedTopic ? silent : []
         let excluded = node.excludedAddresses
         for shown in route?.brokerDatas ?? [] {
             let staysListed =
