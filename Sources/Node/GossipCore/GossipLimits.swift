@@ -34,12 +34,11 @@ package enum GossipLimits {
     package static let longestBackoff: Duration = .seconds(30)
     /// Handovers fetched at one time.
     package static let handoverSources = 2
-    /// Keys known, deleted ones included: many times the largest configuration known.
-    package static let operationKeys = 65_536
-    /// Bytes of their names and values: twice what a NameServer accepts.
-    package static let operationBytes = 16 << 20
-    /// Deleted keys remembered; above it the older half is forgotten early.
-    package static let tombstonesOfKeys = 16_384
+    /// Deleted keys remembered: four full stores. Above it the oldest are forgotten early, until half of it is left.
+    package static let deletions = 4 * KeyValueRoom.keys
+    /// Bytes of their namespaces, keys and node names, with the same rule. Half of it holds a full store with the longest node
+    /// names, and all of it leaves the file of stamps below the 64 MiB that a node reads.
+    package static let deletionBytes = 4 * KeyValueRoom.bytes
     /// Stalls remembered for each peer that saw them.
     package static let stalls = 16
     /// The longest timeout of a broker. A longer one that a peer reports is cut to this.

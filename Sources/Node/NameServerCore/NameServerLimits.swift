@@ -16,9 +16,9 @@ package struct NameServerLimits: Hashable, Sendable {
     package var nameBytes = 1_024
     /// Filter servers of one replica. Default 256; the feature is all but extinct.
     package var filterServers = 256
-    /// Bytes of all key-value configuration, keys and values together. Default 8 MiB: the file is written whole on each
-    /// change, and one namespace goes back to each broker with each registration.
-    package var keyValueBytes = 8 << 20
+    /// Bytes of all key-value configuration, keys and values together, beyond which requests other than drains add no more. Default
+    /// 8 MiB, as `KeyValueRoom.bytes`. Where key-values are copied, a request must also fit `KeyValueRoom`.
+    package var keyValueBytes = KeyValueRoom.bytes
     /// Pairs of connection and topic that are remembered for `hearsay clients` and `drain --wait`.
     package var clientLookups = 262_144
     /// Registration bodies of at most this many bytes are decoded at once, larger ones on a worker thread; compressed

@@ -133,7 +133,10 @@ package final class NameServerNode {
         guard settings.mode != .off else { return }
         core.trackFirstHand(hash: settings.hash, heartbeat: settings.heartbeat)
         gossip = GossipShell(node: self, platform: platform, options: options, log: log)
-        if settings.mode >= .protect, let gossip { files?.restoreStamps(to: gossip, on: platform, log) }
+        if settings.mode >= .protect, let gossip {
+            core.limitKeyValuesAsPeersDo()
+            files?.restoreStamps(to: gossip, on: platform, log)
+        }
         if files?.isAbsent ?? true { gossip?.core.copyKeyValuesAtStart() }
         advance { directives.append(.firstHand(.administered)) }
     }

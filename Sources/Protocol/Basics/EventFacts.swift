@@ -57,7 +57,6 @@ package enum EventFacts: Hashable, Sendable {
     case topicAdded(topic: String, groups: Int)
     case keySet(key: String, origin: String?)
     case keyDeleted(key: String, origin: String?)
-    case keyRefused(key: String, origin: String, limit: Int)
     case moreKeys(count: Int)
     case settingsChanged(keys: String, isTemporary: Bool)
     case settingsRolledBack(error: String)

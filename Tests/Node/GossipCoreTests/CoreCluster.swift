@@ -112,6 +112,13 @@ final class CoreCluster {
         tell(.administered, node)
     }
 
+    /// Takes up all but so many bytes of a node's room for key-values, with a value that is too long to be copied. The tables do
+    /// not get it, because they would hash it at every write.
+    func leaveRoom(for bytes: Int, at node: CoreNode) {
+        let value = String(repeating: "v", count: KeyValueRoom.bytes - bytes)
+        tell(.wrote(.keyValue(namespace: "", key: "", value: value)), node)
+    }
+
     /// Wipes a broker's write permission at a node.
     func wipe(_ broker: Int, at node: CoreNode) {
         node.tables.wiped[Self.identity(broker).name] = true

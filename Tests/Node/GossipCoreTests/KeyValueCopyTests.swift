@@ -41,6 +41,13 @@ import Testing
         #expect(cluster["a"].applied.contains { $0.hlc > 0 } == isStamped)
     }
 
+    @Test(arguments: [false, true]) func copiesAllOfAStoreBeyondTheLimit(isStamped: Bool) {
+        let values = ["k": "1", "l": "2", "m": "3"]
+        let cluster = cluster(b: values, c: values, isStamped: isStamped)
+        cluster.leaveRoom(for: 3, at: cluster["a"])
+        #expect(keyValuesWhenReady(cluster) == values)
+    }
+
     @Test func keepsWhatWasWrittenMeanwhile() {
         let values = ["set": "old", "deleted": "old", "kept": "old"]
         let cluster = cluster(b: values, c: values)

@@ -119,7 +119,7 @@ struct OperationLogTests {
         #expect(log.join(put("x", Self.now + 1), at: Self.wall) == .known)
         let later = WallTime(milliseconds: Self.wall.milliseconds + 7 * day + 1)
         #expect(log.forgetOldDeletions(at: later) == Self.now + 5)
-        #expect(log.count == 0 && log.bytes == 0 && log.tombstones.isEmpty)
+        #expect(log.count == 0 && log.room == KeyValueRoom() && log.deletions == (0, 0))
         // A node that was away for eight days comes back with what was deleted meanwhile, and with a newer key.
         #expect(log.join(put("x", Self.now + 1), at: later) == .quarantined)
         #expect(log.join(put("x", 0), at: later) == .contested)
@@ -128,24 +128,67 @@ struct OperationLogTests {
         #expect(log.sortedKeys.map(\.key) == ["other"])
     }
 
-    @Test("many deletions are forgotten early, and never silently: older writes are quarantined")
-    func tooManyTombstones() {
+    @Test(
+        "the deletions of four full stores are remembered; then the older half is forgotten, and older writes are quarantined",
+        .slow, arguments: [(nameBytes: 8, fitting: 4 * 65_536), (nameBytes: 1_024, fitting: 4 * 8_192)])
+    func tooManyTombstones(nameBytes: Int, fitting: Int) {
         var log = OperationLog()
-        for number in 0...GossipLimits.tombstonesOfKeys {
-            _ = log.join(put(nil, Self.now + UInt64(number), key: "k\(number)"), at: Self.wall)
+        // The namespace and the node have one byte each.
+        func key(_ number: Int) -> String {
+            "\(1_000_000 + number)" + String(repeating: "k", count: max(0, nameBytes - 9))
         }
-        #expect(log.tombstones.count == GossipLimits.tombstonesOfKeys / 2 + 1)
-        #expect(log.join(put("x", Self.now - 1, key: "k0"), at: Self.wall) == .quarantined)
+        func delete(_ number: Int) -> OperationLog.Outcome {
+            log.join(put(nil, Self.now + UInt64(number), key: key(number)), at: Self.wall)
+        }
+        #expect((0..<fitting).allSatisfy { delete($0) == .adopted })
+        #expect(log.deletions.count == fitting && log.forgotten == 0)
+        #expect(delete(fitting) == .adopted)
+        #expect(log.deletions.count == fitting / 2 && log.count == fitting / 2)
+        #expect(log.forgetOldDeletions(at: Self.wall) == Self.now + UInt64(fitting / 2))
+        #expect(log.join(put("x", Self.now - 1, key: key(0)), at: Self.wall) == .quarantined)
+        #expect(delete(0) == .known, "a forgotten deletion does not go round the nodes again")
     }
 
-    @Test("limits hold for what peers say, and not for what is in the tables already")
-    func limits() {
+    @Test("a deletion expires after its own seven days, also if an older one arrived after it")
+    func expiryOfSeveral() {
         var log = OperationLog()
-        let value = String(repeating: "v", count: 1 << 20)
-        for number in 0..<20 { _ = log.join(put(value, Self.now, key: "k\(number)"), at: Self.wall) }
-        #expect(log.bytes <= GossipLimits.operationBytes && log.count == 15)
-        log.record(put(value, Self.now, key: "own"))
-        #expect(log.count == 16)
+        let stamps = [2_000, 1_000, 3_000].map { Self.now + UInt64($0) << 16 }
+        for stamp in stamps { _ = log.join(put(nil, stamp, key: "k\(stamp)"), at: Self.wall) }
+        let forgotten = ([1_000, 1_001, 2_000, 2_001, 3_001] as [Int64]).map {
+            log.forgetOldDeletions(at: WallTime(milliseconds: Self.wall.milliseconds + 7 * 86_400_000 + $0))
+        }
+        #expect(forgotten == [nil, stamps[1], nil, stamps[0], stamps[2]] && log.count == 0)
+    }
+
+    @Test("a full log takes no new key of a peer, but every other write, and what is in the tables already")
+    func fullOfKeys() {
+        var log = OperationLog()
+        func join(_ value: String?, _ key: String, in namespace: String = "n") -> OperationLog.Outcome {
+            let stamp = Self.now + log.lastSequence
+            return log.join(
+                KVOperation(namespace: namespace, key: key, value: value, hlc: stamp, node: "b"), at: Self.wall)
+        }
+        #expect(join(nil, "never") == .adopted && join("1", "broker-a", in: DrainMark.namespace) == .adopted)
+        #expect((0..<65_536).allSatisfy { join("v", "k\($0)") == .adopted })
+        #expect([join("v", "new"), join("v", "never")] == [.noRoom(.keys), .noRoom(.keys)])
+        #expect([join("longer", "k0"), join(nil, "unknown")] == [.adopted, .adopted])
+        #expect(join("1", "broker-b", in: DrainMark.namespace) == .adopted)
+        log.record(put("v", Self.now, key: "own"))
+        #expect([join(nil, "k0"), join("v", "new")] == [.adopted, .noRoom(.keys)])
+        #expect([join(nil, "k1"), join("v", "new")] == [.adopted, .adopted])
+    }
+
+    @Test("a key that is written in two Unicode forms leaves nothing counted")
+    func equivalentKeys() {
+        var log = OperationLog()
+        log.record(put("x", Self.now, key: "\u{E9}"))
+        log.record(put(nil, Self.now + 1, key: "e\u{301}"))
+        #expect(log.room == KeyValueRoom() && log.deletions == (1, 5))
+    }
+
+    @Test("a write that no node can have made is refused")
+    func impossibleWrites() {
+        var log = OperationLog()
         for stamp in [HybridClock.highest, .max] {
             #expect(log.join(put("x", stamp, key: "k0"), at: Self.wall) == .refused)
         }

@@ -60,13 +60,13 @@ import Testing
         #expect(texts(node).last == "84 more configuration keys replicated")
     }
 
-    @Test("beyond the limit nothing is written, and it is told") func limit() {
+    @Test("what the gossip layer has taken is applied, so that its log and the store never differ") func limit() {
         var limits = NameServerLimits()
         limits.keyValueBytes = 10
         let node = CoreNode(limits: limits, tracking: Self.hash)
         apply([("k", "12345678901"), ("l", "1")], node)
-        #expect(node.core.keyValueTable == ["n": ["l": "1"]])
-        #expect(node.eventKinds == [.refused, .keyValueChanged])
+        #expect(node.core.keyValueTable == ["n": ["k": "12345678901", "l": "1"]])
+        #expect(node.call(RequestCode.putKVConfig, ["namespace": "n", "key": "m", "value": ""]).code == 1)
     }
 
     @Test("requests are told as writes, with what is in force after them; also those that change nothing")

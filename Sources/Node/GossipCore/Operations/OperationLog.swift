@@ -28,7 +28,9 @@ struct OperationLog {
         case quarantined
         /// It differs from what this node has, and one of the two has no stamp, so that nobody knows which is newer.
         case contested
-        /// It exceeds a limit.
+        /// It does not fit now, and may when other keys have been deleted.
+        case noRoom(KeyValueRoom.Limit)
+        /// No node can have made it.
         case refused
     }
 
@@ -41,15 +43,20 @@ struct OperationLog {
     static let tombstoneLife: Duration = .seconds(7 * 86_400)
 
     private var keyValues: [Key: KeyValueEntry] = [:]
-    private(set) var tombstones: Set<Key> = []
+    /// Counts the values, which are those of the tables. Deletions do not count.
+    private(set) var room = KeyValueRoom()
+    /// The number of remembered deletions, and their bytes.
+    private(set) var deletions = (count: 0, bytes: 0)
+    /// No remembered deletion has a lower stamp.
+    private var oldestDeletion = UInt64.max
     /// The latest deletion that has been forgotten. A key that is not known here and was written before may have been deleted.
     private(set) var forgotten: UInt64 = 0
     private var toldForgotten: UInt64 = 0
     /// Keys whose last write at this node has lost its stamp, with the first stamp that is surely later.
     private(set) var lost: [Key: UInt64] = [:]
-    private(set) var bytes = 0
     private var journal: [(sequence: UInt64, key: Key)] = []
-    private var lastSequence: UInt64 = 0
+    /// Rises with every write that is kept.
+    private(set) var lastSequence: UInt64 = 0
 
     var count: Int { keyValues.count }
 
@@ -74,46 +81,50 @@ struct OperationLog {
         var differs: Bool { self[key]?.value.map { Array($0.utf8) } != operation.value.map { Array($0.utf8) } }
         if operation.hlc == 0 { return self[key]?.stamp ?? 0 == 0 && differs ? .contested : .known }
         if let bound = lost[key], operation.hlc < bound, differs { return .contested }
-        if var register = keyValues[key]?.register {
+        if var register = self[key] {
             guard register.join(KeyValueRegister(operation)) else { return .known }
-            return put(register, at: key) ? .adopted : .refused
-        }
-        if operation.value == nil {
-            if Self.isOver(operation.hlc, at: wall) { return .known }
+        } else if operation.value == nil {
+            // Taking back a forgotten deletion would make it news for the peers again, without end.
+            if operation.hlc <= forgotten || Self.isOver(operation.hlc, at: wall) { return .known }
         } else if operation.hlc <= forgotten {
             return .quarantined
         }
-        return put(KeyValueRegister(operation), at: key) ? .adopted : .refused
+        let change = KeyValueRoom.Change(
+            namespace: key.namespace, key: key.key, from: self[key]?.value, to: operation.value)
+        if let limit = room.limit(exceededBy: change) { return .noRoom(limit) }
+        record(operation)
+        return .adopted
     }
 
-    /// A write of this node: it is in the tables already, so no limit stops it.
+    /// Keeps a write, whether it fits or not. A write of this node is in the tables already.
     mutating func record(_ operation: KVOperation) {
-        let key = Key(namespace: operation.namespace, key: operation.key)
-        put(KeyValueRegister(operation), at: key, isLimited: false)
+        let (key, register) = (Key(namespace: operation.namespace, key: operation.key), KeyValueRegister(operation))
+        remove(key)
+        lost[key] = nil
+        keyValues[key] = KeyValueEntry(register: register, sequence: enter(key))
+        room.add(.init(namespace: key.namespace, key: key.key, from: nil, to: register.value))
+        guard register.isDeletion else { return }
+        deletions = (deletions.count + 1, deletions.bytes + Self.size(key, register))
+        oldestDeletion = min(oldestDeletion, register.stamp)
+        if deletions.count > GossipLimits.deletions || deletions.bytes > GossipLimits.deletionBytes { forgetOldest() }
     }
 
     /// Takes a value without a stamp into a node that has no store, unless the key is known. Returns whether it did.
+    ///
+    /// No limit stops it, so that a new node gets all of a store that is beyond the limit.
     mutating func copy(_ operation: KVOperation) -> Bool {
-        let key = Key(namespace: operation.namespace, key: operation.key)
-        return self[key] == nil && put(KeyValueRegister(operation), at: key, isLimited: false)
+        guard self[Key(namespace: operation.namespace, key: operation.key)] == nil else { return false }
+        record(operation)
+        return true
     }
 
-    @discardableResult
-    private mutating func put(_ register: KeyValueRegister, at key: Key, isLimited: Bool = true) -> Bool {
-        let old = keyValues[key]?.register
-        let size = Self.size(key, register)
-        let growth = size - (old.map { Self.size(key, $0) } ?? 0)
-        if isLimited, growth > 0 {
-            guard bytes + growth <= GossipLimits.operationBytes,
-                old != nil || keyValues.count < GossipLimits.operationKeys
-            else { return false }
-        }
-        bytes += growth
-        lost[key] = nil
-        keyValues[key] = KeyValueEntry(register: register, sequence: enter(key))
-        if register.isDeletion { tombstones.insert(key) } else { tombstones.remove(key) }
-        if tombstones.count > GossipLimits.tombstonesOfKeys { forgetOldest() }
-        return true
+    private mutating func remove(_ key: Key) {
+        guard let index = keyValues.index(forKey: key) else { return }
+        // The stored key may have other bytes than `key`, because Swift compares strings by Unicode equivalence.
+        let (key, entry) = keyValues.remove(at: index)
+        room.add(.init(namespace: key.namespace, key: key.key, from: entry.register.value, to: nil))
+        guard entry.register.isDeletion else { return }
+        deletions = (deletions.count - 1, deletions.bytes - Self.size(key, entry.register))
     }
 
     private static func size(_ key: Key, _ register: KeyValueRegister) -> Int {
@@ -130,25 +141,37 @@ struct OperationLog {
     ///
     /// - Returns: `forgotten` if it has changed since the last call.
     mutating func forgetOldDeletions(at wall: WallTime) -> UInt64? {
-        for key in tombstones where Self.isOver(keyValues[key]?.register.stamp ?? 0, at: wall) { forget(key) }
+        if Self.isOver(oldestDeletion, at: wall) { forgetDeletions { Self.isOver($0, at: wall) } }
         defer { toldForgotten = forgotten }
         return forgotten > toldForgotten ? forgotten : nil
     }
 
-    /// There are too many: the older half goes early. That is safe, since what is older than a forgotten deletion is
+    /// There are too many: the oldest go early, until half of each limit is left. What is older than a forgotten deletion is
     /// quarantined.
     private mutating func forgetOldest() {
-        let byAge = tombstones.sorted {
-            (keyValues[$0]?.register.stamp ?? 0, $0) < (keyValues[$1]?.register.stamp ?? 0, $1)
+        let byAge = keyValues.compactMap { key, entry in
+            entry.register.isDeletion ? (stamp: entry.register.stamp, bytes: Self.size(key, entry.register)) : nil
+        }.sorted { $0.stamp < $1.stamp }
+        var (left, latest) = (deletions, UInt64(0))
+        for deletion in byAge {
+            if left.count <= GossipLimits.deletions / 2, left.bytes <= GossipLimits.deletionBytes / 2 { break }
+            (left, latest) = ((left.count - 1, left.bytes - deletion.bytes), deletion.stamp)
         }
-        for key in byAge.prefix(byAge.count / 2) { forget(key) }
+        forgetDeletions { $0 <= latest }
     }
 
-    private mutating func forget(_ key: Key) {
-        guard let entry = keyValues.removeValue(forKey: key) else { return }
-        bytes -= Self.size(key, entry.register)
-        forgotten = max(forgotten, entry.register.stamp)
-        tombstones.remove(key)
+    private mutating func forgetDeletions(where isOld: (_ stamp: UInt64) -> Bool) {
+        var old: [Key] = []
+        oldestDeletion = .max
+        for (key, entry) in keyValues where entry.register.isDeletion {
+            if isOld(entry.register.stamp) {
+                old.append(key)
+                forgotten = max(forgotten, entry.register.stamp)
+            } else {
+                oldestDeletion = min(oldestDeletion, entry.register.stamp)
+            }
+        }
+        for key in old { remove(key) }
     }
 
     /// As kept.

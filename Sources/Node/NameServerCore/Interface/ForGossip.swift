@@ -202,8 +202,10 @@ extension NameServer {
     /// The number of learned replicas.
     package var learnedCount: Int { registry.copies.count }
 
-    /// Applies the writes of other nodes. A write that changes no value logs no event. A value that would exceed
-    /// `limits.keyValueBytes` is skipped, with an event.
+    /// From now on refuses a key-value that would not fit at a peer. Call it before the first request, if key-values are copied.
+    package mutating func limitKeyValuesAsPeersDo() { keyValues.isCopied = true }
+
+    /// Applies the writes of other nodes, for which the gossip layer has found room. A write that changes no value logs no event.
     package mutating func applyKeyValues(
         _ writes: [KVOperation], now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {

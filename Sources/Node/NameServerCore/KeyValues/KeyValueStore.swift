@@ -11,6 +11,10 @@ struct KeyValueStore {
     private(set) var byteCount = 0
     /// The bytes that the writes waiting for the disk will add to `byteCount`.
     private var reservedBytes = 0
+    /// Counts the key-values, and what the writes waiting for the disk will add.
+    private var room = KeyValueRoom()
+    /// Whether peers copy the key-values, so that each must fit `room`.
+    var isCopied = false
     /// The drain marks among the key-values, by broker name.
     private(set) var drains: [String: DrainMark]
     /// The order configuration as brokers get it; nil when the namespace does not exist.
@@ -25,7 +29,10 @@ struct KeyValueStore {
         drains = (file.configTable[DrainMark.namespace] ?? [:]).mapValues(DrainMark.init(value:))
         for (namespace, values) in file.configTable {
             byteCount += namespace.utf8.count
-            for (key, value) in values { byteCount += key.utf8.count + value.utf8.count }
+            for (key, value) in values {
+                byteCount += key.utf8.count + value.utf8.count
+                room.add(.init(namespace: namespace, key: key, from: nil, to: value))
+            }
         }
         orderTopicBody = self[Self.orderTopicNamespace].map { OrderTopicBody($0) }
     }
@@ -35,11 +42,12 @@ struct KeyValueStore {
     /// All values of a namespace; nil when it does not exist.
     subscript(namespace: String) -> [String: String]? { file.configTable[namespace] }
 
-    /// How many bytes the store would have after `put`.
-    func byteCount(putting value: String, at key: String, in namespace: String) -> Int {
+    /// By how many bytes `put` would raise `byteCount`; 0 if it would not.
+    private func growth(putting value: String?, at key: String, in namespace: String) -> Int {
         let isKnown = file.configTable[namespace] != nil
         let old = self[namespace, key].map { key.utf8.count + $0.utf8.count } ?? 0
-        return byteCount - old + (isKnown ? 0 : namespace.utf8.count) + key.utf8.count + value.utf8.count
+        let new = value.map { key.utf8.count + $0.utf8.count } ?? 0
+        return max(0, (isKnown ? 0 : namespace.utf8.count) + new - old)
     }
 
     /// Sets the value, creating the namespace. A nil value creates the namespace and removes the key, because Apache's null value
@@ -55,12 +63,14 @@ struct KeyValueStore {
         {
             // The stored key may have other bytes than `key`, because Swift compares strings by Unicode equivalence.
             byteCount -= old.key.utf8.count + old.value.utf8.count
+            room.add(.init(namespace: namespace, key: old.key, from: old.value, to: nil))
             if let hash = digest?.hash { digest?.value ^= Self.digest(of: old.value, at: old.key, in: namespace, hash) }
             if namespace == Self.orderTopicNamespace { orderTopicBody?.set(nil, at: old.key) }
         }
         if let value {
             file.configTable[namespace]?[key] = value
             byteCount += key.utf8.count + value.utf8.count
+            room.add(.init(namespace: namespace, key: key, from: nil, to: value))
             if let hash = digest?.hash { digest?.value ^= Self.digest(of: value, at: key, in: namespace, hash) }
             if namespace == Self.orderTopicNamespace { orderTopicBody?.set(value, at: key) }
         }
@@ -98,13 +108,16 @@ struct KeyValueStore {
             throw RequestError("namespace or key is null")
         }
         let value = header.string("value")
-        let size = byteCount(putting: value ?? "", at: key, in: namespace)
-        guard size + reservedBytes <= limits.keyValueBytes else {
-            throw RequestError("the limit of \(limits.keyValueBytes) bytes of configuration is reached")
-        }
         var change = KeyValueChange(namespace: namespace, key: key, value: value)
         change.makesNamespace = true
-        return store(change, growth: max(0, size - byteCount), isDeletion: false, arrival)
+        let (growth, isDrain) = (growth(putting: value, at: key, in: namespace), namespace == DrainMark.namespace)
+        if !isDrain, growth > 0, byteCount + reservedBytes + growth > limits.keyValueBytes {
+            throw RequestError("the limit of \(limits.keyValueBytes) bytes of configuration is reached")
+        }
+        if isCopied || isDrain, let limit = room.limit(exceededBy: reservation(for: change)) {
+            throw RequestError(limit.refusal)
+        }
+        return store(change, growth: growth, isDeletion: false, arrival)
     }
 
     func answerValue(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter)
@@ -151,8 +164,17 @@ struct KeyValueStore {
     private mutating func store(
         _ change: KeyValueChange, growth: Int, isDeletion: Bool, _ arrival: Arrival
     ) -> Handled {
+        let reservation = reservation(for: change)
         reservedBytes += growth
-        return .store(KeyValueWrite(change: change, isDeletion: isDeletion, arrival: arrival, growth: growth))
+        room.add(reservation)
+        return .store(
+            KeyValueWrite(
+                change: change, isDeletion: isDeletion, arrival: arrival, growth: growth, reservation: reservation))
+    }
+
+    private func reservation(for change: KeyValueChange) -> KeyValueRoom.Change {
+        let (namespace, key) = (change.namespace, change.key)
+        return KeyValueRoom.Change(namespace: namespace, key: key, from: self[namespace, key], to: change.value).growth
     }
 
     /// `KeyValueChange.replaced` for a write that is about to be stored. All earlier writes must have been applied.
@@ -165,6 +187,7 @@ struct KeyValueStore {
         _ write: KeyValueWrite, isStored: Bool, _ registry: inout BrokerRegistry, _ directives: inout [Directive]
     ) {
         reservedBytes -= write.growth
+        room.subtract(write.reservation)
         guard isStored else { return }
         let (namespace, key) = (write.change.namespace, write.change.key)
         let isChange =
@@ -253,16 +276,6 @@ struct KeyValueStore {
         var kept: [KeyValueChange] = []
         for write in writes {
             let (namespace, key) = (write.namespace, write.key)
-            if let value = write.value,
-                byteCount(putting: value, at: key, in: namespace) > registry.limits.keyValueBytes
-            {
-                registry.events.note(
-                    .refused, nil,
-                    .keyRefused(key: "\(namespace)/\(key)", origin: write.node, limit: registry.limits.keyValueBytes),
-                    "configuration \(namespace)/\(key) of \(write.node) not replicated: the limit of \(registry.limits.keyValueBytes) bytes "
-                        + "is reached", arrival, &directives)
-                continue
-            }
             var change = KeyValueChange(namespace: namespace, key: key, value: write.value)
             (change.stamp, change.node) = (write.hlc, write.node)
             change.replaced = KeyValueRecord.hash(of: self[namespace, key])

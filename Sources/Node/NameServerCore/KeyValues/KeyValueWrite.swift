@@ -1,3 +1,5 @@
+import Basics
+
 // PUT_KV_CONFIG (100), GET_KV_CONFIG (101), DELETE_KV_CONFIG (102), GET_KVLIST_BY_NAMESPACE (219): protocol.md 2.2, 2.3.
 
 /// A request to set or delete a key, which is not in force before it is on disk.
@@ -8,4 +10,6 @@ package struct KeyValueWrite: Sendable {
     let arrival: Arrival
     /// By how many bytes it adds to the store.
     let growth: Int
+    /// What is reserved for it in the store's `KeyValueRoom`.
+    let reservation: KeyValueRoom.Change
 }
