@@ -47,6 +47,8 @@ package struct NameServer: ~Copyable {
     package var views: [AddressView] { responder.views }
     var callers = CallerLog()
     var topicScan = TopicScan()
+    /// See `renewTopicSummary`.
+    var keptSummary: TopicSummary?
     var viewWatch = ViewWatch()
 
     /// Decides which brokers are in the routes, and when they leave the tables.

@@ -19,6 +19,8 @@ package struct NodeFinding: Codable, Hashable, Sendable {
     package var members: [String] = []
     /// See `TopicReport.Outage`.
     package var unrouted: String?, openedMillis: Int64?
+    /// How many other subjects have the same problem, and no finding because the node lists only some; nil for none.
+    package var unlisted: Int?
 
     package init(_ head: Statement, sinceMillis: Int64? = nil, members: [String] = []) {
         (self.head, self.sinceMillis, self.members) = (head, sinceMillis, members)
@@ -72,6 +74,7 @@ package struct NodeFinding: Codable, Hashable, Sendable {
         (all.topics, all.members) = (Set(topics + other.topics).sorted(), Set(members + other.members).sorted())
         all.topicCount = max(topicCount, other.topicCount, all.topics.count)
         all.unrouted = [unrouted, other.unrouted].compactMap { $0 }.min()
+        all.unlisted = [unlisted, other.unlisted].compactMap { $0 }.max()
         return all
     }
 }

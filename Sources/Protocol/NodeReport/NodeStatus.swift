@@ -243,6 +243,7 @@ package struct NodeStatus: Codable, Hashable, Sendable {
     /// Sorted by key.
     package var settings: [Setting]?
     package var missingTopics: [MissingTopic]?
+    /// Those that are in `openFindings`.
     package var brokenOrders: [BrokenOrder]?
     /// A status without this member cannot be read, because it would look like that of a node without problems.
     package var openFindings = FindingList(items: [])

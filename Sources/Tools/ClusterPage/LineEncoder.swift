@@ -91,9 +91,11 @@ enum LineEncoder {
     ) {
         // The members of a single finding about topics are those topics, of which a node names only some.
         let topics = subject != nil && statement?.values[.topics] != nil ? statement?.values[.number] : nil
+        // A node also lists only some of its broken ordered topics.
+        let unlisted = statement?.problem == .orderedTopic ? statement?.values[.count] : nil
         json.member("headline", headline)
         json.member("subject", subject)
-        json.member("count", max(members.count, topics.flatMap { Int($0) } ?? 0))
+        json.member("count", max(members.count, (topics ?? unlisted).flatMap { Int($0) } ?? 0))
         json.member("members", Array(members.prefix(memberLimit)))
     }
 }

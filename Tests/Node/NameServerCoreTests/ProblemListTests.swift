@@ -27,9 +27,14 @@ import Testing
         _ = node.call(
             RequestCode.putKVConfig, ["namespace": "ORDER_TOPIC_CONFIG", "key": "A", "value": "broker-a:8;broker-b:8"])
         node.register()
+        func missing() -> [[String]] {
+            node.core.scanTopics(now: node.now, wallTime: node.wallTime)
+            return node.core.findings(now: node.now, wallTime: node.wallTime).filter { $0.problem == .orderedTopic }
+                .map(\.members)
+        }
         node.assume(.awaiting)
-        #expect(node.core.brokenOrders.isEmpty)
+        #expect(missing().isEmpty)
         node.assume(.serving)
-        #expect(node.core.brokenOrders.map(\.missing) == [["broker-b"]])
+        #expect(missing() == [["broker-b"]])
     }
 }

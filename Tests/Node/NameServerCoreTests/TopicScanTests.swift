@@ -115,6 +115,15 @@ import Testing
         compare("the counts", scan.ordinaryTopics, full.ordinaryTopics)
         compare("the unread queues", scan.unreadQueues, full.unreadQueues)
         compare("the shared topics", scan.shared.clusters, full.shared.clusters)
+        compare("the broken orders", scan.brokenOrders.missing, full.brokenOrders.missing)
+        for group in node.core.registry.knownGroups {
+            let stale = node.core.registry.stale.topics(of: group, node.core.registry.tables)
+            let queues = node.core.registry.queues(of: group)
+            let isWritable = queues.contains {
+                !stale.contains($0.topic) && $0.settings.permission & PermissionBits.write != 0
+            }
+            compare("the answers of isReadOnly", node.core.registry.isReadOnly(group), !queues.isEmpty && !isWritable)
+        }
         // The tables keep their sums by differences. These are computed from all queues.
         let sums = node.core.registry.sortedShownGroups().map { group in
             var (sum, registered) = (QueueSum(), QueueSum())

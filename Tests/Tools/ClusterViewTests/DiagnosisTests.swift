@@ -386,6 +386,19 @@ import Testing
         #expect(lines.contains { $0.contains("the former a:0 at 127.0.0.1:10911 has not returned") }, "\(lines)")
     }
 
+    @Test func topicsThatNodesDoNotListAreCountedOnce() {
+        var findings = ["T", "U"].map { NodeStatus.BrokenOrder(topic: $0, missing: ["x"]).finding }
+        findings[0].unlisted = 40
+        let readings = [1, 2].map { number in
+            var reading = Self.node(number, [Self.fine])
+            reading.status?.openFindings = FindingList(items: findings)
+            return reading
+        }
+        #expect(
+            ProblemGroup.all(ClusterModel(cluster: "", readings: readings).findings).map(\.headline)
+                == ["42 ordered topics list broker groups that are not in their routes"])
+    }
+
     @Test func routeNamesTheCauseThatANodeCannotSee() throws {
         let json = #"{"topic":"T","state":"brokerLeft","broker":"a","uptimeMillis":1}"#
         var answer = NodeAnswer<TopicState>("ns-1", .failure(.timeout))

@@ -55,24 +55,8 @@ extension NameServer {
     /// Whether the broker group is drained with `--force`.
     package func isDrainForced(_ name: String) -> Bool { keyValues.drains[name]?.isForced == true }
 
-    /// The ordered topics whose `orderTopicConf` lists broker groups that their routes lack, sorted. RocketMQ's proxy fails for
-    /// the whole topic then, and other producers fail for the queues of those groups.
-    package var brokenOrders: [(topic: String, missing: [String])] {
-        // After a restart the brokers register one by one.
-        guard properties.orderMessageEnable, serving.phase != .awaiting,
-            let orders = keyValues[KeyValueStore.orderTopicNamespace]
-        else {
-            return []
-        }
-        var broken: [(topic: String, missing: [String])] = []
-        for name in orders.keys {
-            guard let topic = name.withBytes({ registry.routedTopic(named: $0) }) else { continue }
-            let routed = Set(route(of: topic, for: Audience()).shown.map(\.group.served.name))
-            let listed = orderedGroups(of: name)
-            if !listed.isSubset(of: routed) { broken.append((name, listed.subtracting(routed).sorted())) }
-        }
-        return broken.sorted { $0.topic < $1.topic }
-    }
+    /// Whether the last scan has found that the topic's `orderTopicConf` lists a broker group that its route lacks.
+    package func hasBrokenOrder(_ topic: String) -> Bool { topicScan.brokenOrders.missing[topic] != nil }
 
     /// Whether the topic has a route.
     package func hasRoute(_ topic: String) -> Bool { topic.withBytes { registry.routedTopic(named: $0) != nil } }

@@ -89,6 +89,20 @@ extension NameServer {
         return report(ordered, now: now, wallTime: wallTime)
     }
 
+    /// See `TopicReport.closed`.
+    func closedTopics(now: Instant) -> [UInt32] {
+        let closed = topicScan.closed.filter { $0.withBytes { callers.isInUse($0, now: now) } }
+        return Array(closed.map { TopicReport.key($0.utf8) }.sorted().prefix(TopicReport.listLimit))
+    }
+
+    /// See `TopicReport.idleOutages`.
+    func idleOutages(now: Instant) -> [String] {
+        let idle = topicScan.outages.values.filter {
+            $0.hasRoute && !$0.topic.withBytes { callers.isInUse($0, now: now) }
+        }
+        return idle.map(\.topic).first(Self.nameLimit)
+    }
+
     /// Those of the topics in use, by broker group.
     private func report(_ outages: [TopicScan.Outage], now: Instant, wallTime: WallTime) -> [TopicReport.Outage] {
         var found: [TopicReport.Outage] = []
@@ -159,7 +173,9 @@ extension NameServer {
     }
 
     /// Adds the member `topics` (`TopicReport`), with the queues of the named groups.
-    mutating func encodeTopicReport(groups names: [String], _ arrival: Arrival, to json: inout JSONWriter) {
+    mutating func encodeTopicReport(
+        _ summary: TopicSummary, groups names: [String], _ arrival: Arrival, to json: inout JSONWriter
+    ) {
         let now = arrival.now
         json.member("topics") { json in
             var count = 0
@@ -171,17 +187,10 @@ extension NameServer {
                 }
             }
             json.member("inUseCount", count)
-            json.member("outages", unlessEmpty: topicOutages(now: now, wallTime: arrival.wallTime))
-            json.member(
-                "partialOutages",
-                unlessEmpty: partialOutages(now: now, wallTime: arrival.wallTime).map { markedIfClosed($0) })
-            let closed = topicScan.closed.filter { $0.withBytes { callers.isInUse($0, now: now) } }
-            let keys = closed.map { TopicReport.key($0.utf8) }.sorted().prefix(TopicReport.listLimit)
-            if !keys.isEmpty { json.member("closed", keys) { $0.add($1) } }
-            let idle = topicScan.outages.values.filter {
-                $0.hasRoute && !$0.topic.withBytes { callers.isInUse($0, now: now) }
-            }
-            json.member("idleOutages", unlessEmpty: idle.map(\.topic).first(Self.nameLimit))
+            json.member("outages", unlessEmpty: summary.outages)
+            json.member("partialOutages", unlessEmpty: summary.partialOutages)
+            if !summary.closed.isEmpty { json.member("closed", summary.closed) { $0.add($1) } }
+            json.member("idleOutages", unlessEmpty: summary.idleOutages)
             json.member("deleted") { json in
                 for deletion in topicScan.memory.deletions {
                     json.key(deletion.topic)
@@ -202,7 +211,7 @@ extension NameServer {
     }
 
     /// Sets `isClosed`.
-    private func markedIfClosed(_ outage: TopicReport.Outage) -> TopicReport.Outage {
+    func markedIfClosed(_ outage: TopicReport.Outage) -> TopicReport.Outage {
         guard outage.problem.problem == .droppedTopics else { return outage }
         for name in outage.topics {
             guard let topic = name.withBytes({ registry.routedTopic(named: $0) }) else { continue }

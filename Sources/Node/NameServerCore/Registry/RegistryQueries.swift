@@ -101,11 +101,12 @@ extension BrokerRegistry {
     /// Whether the group has topics, and registers none with the write bit.
     func isReadOnly(_ id: GroupID) -> Bool {
         guard tables.groups[id].topicCount > 0 else { return false }
-        let unregistered = stale.topics(of: id, tables)
-        return tables.groups[id].topics.allSatisfy {
-            unregistered.contains($0)
-                || (tables.topics.entry(of: id, in: $0)?.permission ?? 0) & PermissionBits.write == 0
-        }
+        let (writable, unregistered) = (tables.groups[id].sum.writable, stale.topics(of: id, tables))
+        if writable == 0 || writable > unregistered.count { return writable == 0 }
+        return writable
+            == unregistered.count {
+                (tables.topics.entry(of: id, in: $0)?.permission ?? 0) & PermissionBits.write != 0
+            }
     }
 
     /// Whether a wipe is in force for the topic, or without a topic for any that the group's master registers.

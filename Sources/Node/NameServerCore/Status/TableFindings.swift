@@ -7,21 +7,18 @@ import ProblemCatalogue
 import Remoting
 
 extension NameServer {
-    /// Clients choose the names of missing topics, so only so many are findings at a time.
-    private static let missingTopicLimit = 100
-
-    /// The findings about brokers and topics. They are cheap enough to be searched once a second.
+    /// The findings about brokers and topics. Their cost does not grow with the topics, which `TopicScan` has searched.
     package func findings(now: Instant, wallTime: WallTime) -> [NodeFinding] {
-        masterlessFindings(at: wallTime) + outageFindings(now: now, wallTime: wallTime)
-            + brokerFindings(now: now, wallTime: wallTime) + drains(at: wallTime).map(\.finding)
-            + (detector.drainedCount == 0 ? [] : obstacles(wiped: wipedBrokers).compactMap(\.finding))
-            + sharedTopics + missingTopicFindings(now: now)
+        let summary = topicSummary(now: now, wallTime: wallTime)
+        var found = masterlessFindings(at: wallTime) + outageFindings(summary, now: now)
+        found += brokerFindings(now: now, wallTime: wallTime) + drains(at: wallTime).map(\.finding)
+        if detector.drainedCount > 0 { found += obstacles(wiped: wipedBrokers).compactMap(\.finding) }
+        return found + sharedTopics + summary.missing.map(\.finding) + summary.brokenOrders.map(\.finding)
     }
 
-    /// The findings about routes. They are expensive to find, and change only with the tables or the views.
+    /// The findings about wipes and views. They read every broker for each view, and change only with the tables or the views.
     package func routeFindings(now: Instant) -> [NodeFinding] {
         wipedBrokers.map { NodeFinding(.wiped, broker: $0) } + viewReports(now: now).flatMap(\.faults)
-            + brokenOrders.map { NodeStatus.BrokenOrder(topic: $0, missing: $1).finding }
     }
 
     /// The RocketMQ cluster of a broker group that is in the tables.
@@ -35,10 +32,10 @@ extension NameServer {
         }
     }
 
-    private func outageFindings(now: Instant, wallTime: WallTime) -> [NodeFinding] {
-        let dropped = partialOutages(now: now, wallTime: wallTime).filter(\.isOfDroppedTopics)
+    private func outageFindings(_ summary: TopicSummary, now: Instant) -> [NodeFinding] {
+        let dropped = summary.partialOutages.filter(\.isOfDroppedTopics)
         let (node, isInMinority) = (name, isInMinority)
-        return (topicOutages(now: now, wallTime: wallTime) + dropped).map {
+        return (summary.outages + dropped).map {
             var finding = $0.finding
             if isInMinority || $0.problem.problem == .unregisteredTopics { finding.head.values[.nodes] = node }
             return finding
@@ -66,12 +63,6 @@ extension NameServer {
                     $0.id == 0 ? .contested : .contestedSlave, broker: $0.name, id: $0.id,
                     [.number: "\($0.addresses.count)", .addresses: $0.addresses.listed], sinceMillis: $0.sinceMillis)
             }
-    }
-
-    /// The oldest ones, so that the choice does not change with every request.
-    private func missingTopicFindings(now: Instant) -> [NodeFinding] {
-        CallerReport.missingTopics(now: now, self).sorted { ($0.misses.first, $0.name) < ($1.misses.first, $1.name) }
-            .prefix(Self.missingTopicLimit).map { CallerReport.report(ofMissing: $0, now: now, self).finding }
     }
 }
 

@@ -4,7 +4,7 @@ import Remoting
 struct QueueSum: Equatable {
     private(set) var digest: UInt64 = 0
     /// How many entries have the write bit.
-    private var writable = 0
+    private(set) var writable = 0
     /// How many entries are `isDropped`.
     private(set) var dropped = 0
 

@@ -88,23 +88,30 @@ extension HTTPShell {
 
     /// Within a level each finding gets one series before any gets a second, so that a broker with many topics hides no other.
     private static func series(of findings: [NodeFinding]) -> (shown: [Series], omitted: [Problem: Int]) {
-        var all: [(order: (Int, Int, Int), series: Series)] = []
+        var shown: [Series] = []
         var omitted: [Problem: Int] = [:]
-        var seen: Set<Series> = []
         for finding in findings {
-            let kind = finding.problem.kind
-            let topics = finding.topics.isEmpty ? [finding.noun == "topic" ? finding.subject : ""] : finding.topics
-            omitted[kind, default: 0] += max(0, finding.topicCount - min(topics.count, findingLimit))
-            for (place, topic) in topics.prefix(findingLimit).enumerated() {
-                let series = Series(
-                    problem: kind, level: finding.level, subject: finding.subject, topic: topic,
-                    broker: finding.broker ?? "", cluster: finding.cluster ?? "")
-                let urgency = Problem.Level.allCases.count { $0 > finding.level }
-                if seen.insert(series).inserted { all.append(((urgency, place, kind.rank), series)) }
+            omitted[finding.problem.kind, default: 0] +=
+                max(1, finding.topicCount, finding.topics.count) + (finding.unlisted ?? 0)
+        }
+        var seen: Set<Series> = []
+        for level in Problem.Level.allCases.sorted(by: >) {
+            var rest = findings.filter { $0.level == level }.sorted { $0.problem.kind.rank < $1.problem.kind.rank }
+            var place = 0
+            while !rest.isEmpty, shown.count < findingLimit {
+                for finding in rest where shown.count < findingLimit {
+                    let own = finding.noun == "topic" ? finding.subject : ""
+                    let series = Series(
+                        problem: finding.problem.kind, level: level, subject: finding.subject,
+                        topic: finding.topics.isEmpty ? own : finding.topics[place], broker: finding.broker ?? "",
+                        cluster: finding.cluster ?? "")
+                    omitted[series.problem, default: 0] -= 1
+                    if seen.insert(series).inserted { shown.append(series) }
+                }
+                place += 1
+                rest.removeAll { $0.topics.count <= place }
             }
         }
-        let sorted = all.sorted { $0.order < $1.order }.map(\.series)
-        for series in sorted.dropFirst(findingLimit) { omitted[series.problem, default: 0] += 1 }
-        return (Array(sorted.prefix(findingLimit)), omitted)
+        return (shown, omitted)
     }
 }

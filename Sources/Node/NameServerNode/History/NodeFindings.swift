@@ -22,8 +22,8 @@ final class NodeFindings {
     private static let refusalLimit = 100
     /// How many days before its expiry a certificate is reported.
     private static let certificateDays: Int64 = 14
-    /// The pause between two steps of the topic scan.
-    private static let scanPause = Duration.milliseconds(20)
+    /// The pause between two steps of the topic scan. A step takes about 1 ms, so a pass leaves most of the time to requests.
+    private static let scanPause = Duration.milliseconds(5)
 
     private unowned let node: NameServerNode
     /// By `name:id`.
@@ -64,6 +64,7 @@ final class NodeFindings {
             node.advance { node.detect(.broker(id, .portExpected)) }
         }
         scanTopics()
+        node.core.renewTopicSummary(now: node.platform.now, wallTime: node.platform.wallTime)
     }
 
     /// Continues by itself until the scan is complete.
@@ -77,7 +78,7 @@ final class NodeFindings {
 
     /// All open findings. The status, the history and the metrics read nothing else.
     ///
-    /// - Parameter mayLag: the findings about routes may be some seconds old, as for the check that runs once a second.
+    /// - Parameter mayLag: the findings about wipes and views may be some seconds old, as for the check that runs once a second.
     func all(mayLag: Bool = false) -> [NodeFinding] { list.update(at: node, own: own, mayLag: mayLag) }
 
     /// The findings that follow from no member of the node's status. Add a new one here.

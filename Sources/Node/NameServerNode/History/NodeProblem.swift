@@ -84,6 +84,10 @@ enum NodeProblem {
             return ended("view \(subject) no longer serves a broker by an id that has changed")
         case .unmappedBroker: return ended("view \(subject) no longer lacks an outer address")
         case .orderedTopic:
+            if tables.hasBrokenOrder(subject) {
+                return closed(
+                    "the order of topic \(subject) still lists a missing broker, as those of many other topics do")
+            }
             if tables.hasRoute(subject) { return ended("the order of topic \(subject) matches its route again") }
             return closed("the ordered topic \(subject) no longer has a route")
         case .drained: return ended("\(name) is no longer drained")

@@ -7,7 +7,7 @@ import ProblemCatalogue
 
 /// Collects a node's findings from the tables, from gossip and from the node itself, and gives each its start and its RocketMQ cluster.
 struct OpenFindings {
-    /// The findings about routes are searched at most so often while the tables keep changing, and up to 15 times less often in large
+    /// The findings about wipes and views are searched at most so often while the tables keep changing, and up to 15 times less often in large
     /// tables, because the search runs on the event loop.
     private static let routeInterval = Duration.seconds(2)
     /// The number of broker groups whose cluster is remembered.
@@ -58,7 +58,7 @@ struct OpenFindings {
     private mutating func ofRoutes(at node: NameServerNode, mayLag: Bool) -> [NodeFinding] {
         let now = node.platform.now
         let (figures, views) = node.inspectTables { ($0.figures(now: now), $0.views) }
-        let interval = Self.routeInterval * min(15, 1 + figures.brokers / 1_000 + figures.keyValueBytes / 50_000)
+        let interval = Self.routeInterval * min(15, 1 + figures.brokers / 1_000)
         if mayLag, let routes, routes.event == figures.lastEvent && routes.views == views || now - routes.at < interval
         {
             return routes.found

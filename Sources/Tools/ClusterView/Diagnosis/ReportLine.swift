@@ -16,6 +16,8 @@ package struct ReportLine: Hashable, Sendable, Encodable {
     package var rank: Int
     /// The members that the headline does not name.
     var unnamed: [String] = []
+    /// See `ProblemGroup.unlisted`.
+    var unlisted = 0
     /// Those of a cause's brokers that no node lists any more, sorted.
     var lastAddresses: [BrokenPart.LastAddress] = []
     var isDifference = false
@@ -31,6 +33,7 @@ extension ReportLine {
             kind: group.kind.rawValue, level: group.level, subject: group.subject, sinceMillis: group.sinceMillis,
             headline: group.headline, members: group.members, advice: group.advice, statement: group.statement,
             rank: group.rank)
+        unlisted = group.unlisted
         let values = group.statement.values
         if values[.count] != nil || group.kind == .noBrokers && members.count > 1
             || values[.topics] != nil && members.count > 3

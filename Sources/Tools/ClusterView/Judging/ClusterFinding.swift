@@ -28,6 +28,8 @@ package struct ClusterFinding: Hashable, Sendable, Encodable {
     var blamed: BrokenPart?
     /// How many more topics there are than `members` names.
     var unnamedMembers = 0
+    /// See `NodeFinding.unlisted`.
+    var unlisted = 0
     /// Whether the node's finding has a broker or a broker group as its subject.
     var isAboutBroker = false
     var statement: Statement

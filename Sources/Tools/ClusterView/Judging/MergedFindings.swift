@@ -88,6 +88,7 @@ extension ClusterFinding {
             statement, noun: finding.noun, since: finding.sinceMillis,
             members: finding.topicCount > 0 ? finding.topics : hasBrokers ? finding.members : nil, blaming: blamed)
         unnamedMembers = finding.topicCount - finding.topics.count
+        unlisted = finding.unlisted ?? 0
         isAboutBroker = finding.broker != nil
         (level, severity) = (finding.level, finding.level.severity)
     }

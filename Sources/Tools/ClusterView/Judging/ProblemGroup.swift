@@ -26,6 +26,8 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
     package var explainedBy: Int?
     /// That of the first finding. The others have the same cause.
     var blamed: BrokenPart?
+    /// How many more subjects there are than `members` names.
+    var unlisted = 0
 
     private enum CodingKeys: CodingKey {
         case kind, level, severity, subject, cluster, sinceMillis, headline, advice, members, explainedBy
@@ -57,7 +59,8 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
         (headline, advice, blamed) = (first.text, first.advice, first.blamed)
         sinceMillis = findings.compactMap(\.sinceMillis).max()
         links = ProblemLinks(findings)
-        guard findings.count > 1 else {
+        unlisted = findings.map(\.unlisted).reduce(0, +)
+        guard findings.count + unlisted > 1 else {
             (subject, cluster, members) = (first.subject, first.cluster, first.members ?? [first.subject])
             return
         }
@@ -65,7 +68,7 @@ package struct ProblemGroup: Hashable, Sendable, Encodable {
         statement =
             first.problem == .noLink
             ? linkStatement(findings.compactMap(\.members))
-            : Statement(first.problem, nil, [.count: "\(findings.count)"])
+            : Statement(first.problem, nil, [.count: "\(findings.count + unlisted)"])
         if first.problem.namesNodesOfSeveral {
             statement.values[.nodes] = first.statement.values[.nodes]
         }

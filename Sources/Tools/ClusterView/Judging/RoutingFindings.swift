@@ -6,8 +6,8 @@ import ProblemCatalogue
 import TerminalText
 
 /// The first ten, and how many more there are.
-package func shortened(_ words: [String]) -> [String] {
-    words.count <= 11 ? words : words.prefix(10) + ["\(words.count - 10) more"]
+package func shortened(_ words: [String], unlisted: Int = 0) -> [String] {
+    words.count <= 11 && unlisted == 0 ? words : words.prefix(10) + ["\(max(0, words.count - 10) + unlisted) more"]
 }
 
 extension ClusterComparison {

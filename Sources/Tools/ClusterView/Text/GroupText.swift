@@ -49,7 +49,7 @@ struct GroupText {
 
     private func details(_ line: ReportLine) -> [String] {
         func list(_ line: ReportLine) -> [String] {
-            line.unnamed.isEmpty ? [] : ["affected: \(enumeration(shortened(line.unnamed)))"]
+            line.unnamed.isEmpty ? [] : ["affected: \(enumeration(shortened(line.unnamed, unlisted: line.unlisted)))"]
         }
         let addresses = line.lastAddresses.map { "\($0.broker) at \($0.address)" }
         let seen =
