@@ -45,6 +45,9 @@ package enum BrokerRequests {
         else { return .failure(.malformed("a pull response lacks required fields", from: address)) }
         do throws(StoredMessageError) {
             let messages = status == .found ? try messages(in: command.body) : []
+            guard messages.allSatisfy({ (0..<Int64.max).contains($0.queueOffset) }) else {
+                return .failure(.malformed("a message whose offset is out of range", from: address))
+            }
             return .success(
                 PullAnswer(
                     status: status, nextOffset: next, minOffset: minimum, maxOffset: maximum,

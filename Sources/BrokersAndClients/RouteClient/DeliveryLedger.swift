@@ -46,7 +46,7 @@ package struct DeliveryLedger: Sendable {
         var count = queues[queue] ?? QueueCount(firstOffset: offset, nextOffset: offset)
         count.received += 1
         if offset < count.nextOffset { count.readAgain += 1 }
-        count.missing += max(0, offset - count.nextOffset)
+        count.missing += min(max(0, offset - count.nextOffset), .max - count.missing)
         count.firstOffset = min(count.firstOffset, offset)
         count.nextOffset = max(count.nextOffset, offset + 1)
         queues[queue] = count
@@ -56,7 +56,7 @@ package struct DeliveryLedger: Sendable {
     /// A broker moved us to another offset of a queue.
     package mutating func recordCorrection(of queue: MessageQueue, to offset: Int64) {
         corrections += 1
-        queues[queue]?.nextOffset = offset
+        queues[queue]?.nextOffset = max(0, offset)
     }
 
     /// Queues in order, with their counts.
@@ -70,7 +70,7 @@ package struct DeliveryLedger: Sendable {
     }
 
     /// Offsets passed over in all queues.
-    package var missing: Int64 { queues.values.reduce(0) { $0 + $1.missing } }
+    package var missing: Int64 { queues.values.reduce(0) { $0 + min($1.missing, .max - $0) } }
 
     /// A key's hash stands for it: two of a million keys collide with a chance of one in 30 million.
     private mutating func record(key: String) {

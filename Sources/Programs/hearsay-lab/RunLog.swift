@@ -1,3 +1,4 @@
+import Basics
 import Commands
 import Experiments
 import FoundationEssentials
@@ -33,7 +34,7 @@ struct RunLog<Record: Codable> {
         let lines = (isTorn ? bytes[..<end] : bytes[...]).split(separator: UInt8(ascii: "\n"))
         records = try lines.enumerated().map { number, line in
             do {
-                return try JSONDecoder().decode(Record.self, from: Data(line))
+                return try JSONDecoder().decode(Bounded<Record, FileBounds>.self, from: Data(line)).value
             } catch {
                 throw ExperimentError("\(path), line \(number + 1), is not a record of a run")
             }

@@ -1,3 +1,4 @@
+import Basics
 import Remoting
 
 /// One page of the answer to GET_CALLERS (29006). The lists can be long, so the node writes them without these values.
@@ -49,8 +50,8 @@ extension NodeCallers {
         try reader.enterObject()
         while let key = try reader.nextKey() {
             switch key.string {
-            case "uptimeMillis": uptimeMillis = try reader.readInt64() ?? -1
-            case "fullMillis": fullMillis = try reader.readInt64()
+            case "uptimeMillis": uptimeMillis = try reader.readInt64().map(AnswerBounds.time) ?? -1
+            case "fullMillis": fullMillis = try reader.readInt64().map(AnswerBounds.time)
             case "isCut": isCut = try reader.readBoolean() ?? false
             case "nextPage": nextPage = try reader.readString()
             case "connections": connections = try reader.readList { try $0.readConnection() }
@@ -101,7 +102,7 @@ extension JSONReader {
         while let key = try nextKey() {
             switch key.string {
             case "name": topic.name = try readString() ?? ""
-            case "ageMillis": topic.ageMillis = try readInt64() ?? 0
+            case "ageMillis": topic.ageMillis = AnswerBounds.time(try readInt64() ?? 0)
             default: try skipValue()
             }
         }

@@ -89,8 +89,8 @@ extension [String] {
     /// The names in the value of a list parameter, and how many others it counts.
     package static func unlisted(_ value: String) -> (names: [String], others: Int) {
         let names = value.split(separator: ", ").map(String.init)
-        guard let last = names.last, last.first == "+", let others = Int(last) else { return (names, 0) }
-        return (names.dropLast(), others)
+        guard let last = names.last, last.first == "+", let others = UInt32(last) else { return (names, 0) }
+        return (names.dropLast(), Int(others))
     }
 }
 

@@ -1,5 +1,6 @@
 import Glibc
 import TestSupport
+import TestTraits
 import Testing
 
 @testable import Load
@@ -39,6 +40,25 @@ struct ReportTests {
         #expect(after.machine == before.machine)
         #expect(after.figures[0].value.values[1].isNaN)
         #expect(after.figures[0].goal == before.figures[0].goal)
+    }
+
+    @Test("no number in a file crashes a comparison or a plot", .slow, arguments: ["", "inf", "nan"])
+    func extremeNumbers(word: String) throws {
+        var intact = report([measurement("a", rates: [10, 20, 30], cpu: 2), measurement("b", rates: [5], cpu: 1)])
+        intact.measurements[1].loop = "closed"
+        intact.figures = [LimitFigure("f", Spread([1, 2]), "ms", detail: "d").atMost(2)]
+        let (directory, json) = (TemporaryDirectory(), try intact.json())
+        var readable = 0
+        for seed in 1...100 as ClosedRange<UInt64> {
+            var numbers = ExtremeNumbers(seed: seed, oneIn: 15)
+            var text = numbers.applied(to: json)
+            if !word.isEmpty { text = text.replacing("3000000000", with: "\"\(word)\"") }
+            guard let read = try? Report.read(directory.write(text, to: "a.json")) else { continue }
+            readable += 1
+            _ = read.compared(with: intact) + intact.compared(with: read)
+            _ = Plot.pictures([read, intact], names: ["one", "two"])
+        }
+        #expect((10..<100).contains(readable))
     }
 
     @Test("what is no report is named", arguments: ["/dev/null", "/no/such/file", "/proc/version"])

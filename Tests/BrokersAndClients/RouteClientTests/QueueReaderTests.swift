@@ -101,6 +101,26 @@ private func answer(
     private let master = Replica(brokerName: "a", brokerID: 0, address: "10.0.0.1:1")
     private let slave = Replica(brokerName: "a", brokerID: 1, address: "10.0.0.2:1")
 
+    @Test(arguments: [Int64.min, -1, 0, .max - 1, .max]) func extremeOffsets(offset: Int64) {
+        var answer = RemotingCommand.response(to: RemotingCommand(request: 0), code: ResponseCode.success)
+        for name in ["suggestWhichBrokerId", "nextBeginOffset", "minOffset", "maxOffset"] {
+            answer[name] = "\(Int64.min)"
+        }
+        var body = ByteWriter()
+        StoredMessage(topic: "T", queueID: 0, queueOffset: offset, body: []).encode(into: &body)
+        answer.body = body.array()
+        let pulled = try? BrokerRequests.pullAnswer(answer, from: Address(host: "10.0.0.1", port: 1)).get()
+        #expect((pulled != nil) == (offset >= 0 && offset < .max))
+        guard let pulled else { return }
+        var ledger = DeliveryLedger()
+        for id: Int32 in [0, 0, 0, 1, 1] {
+            let queue = MessageQueue(topic: "T", brokerName: "a", queueID: id)
+            ledger.recordCorrection(of: queue, to: pulled.nextOffset)
+            ledger.record(pulled.messages[0], from: queue, by: master)
+        }
+        #expect(ledger.missing == (offset == 0 ? 0 : .max))
+    }
+
     @Test func countsGapsRepeatsAndDuplicates() {
         var ledger = DeliveryLedger()
         for (offset, key, replica) in [

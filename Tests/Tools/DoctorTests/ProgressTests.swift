@@ -1,5 +1,7 @@
 import Remoting
 import Simulator
+import TestSupport
+import TestTraits
 import Testing
 
 @testable import Doctor
@@ -32,6 +34,12 @@ import Testing
         #expect(site.seconds == seconds && site.notices.count == (seconds > 5 ? 1 : 0))
     }
 
+    /// No number in a broker's answer crashes the command.
+    @Test(.slow, arguments: 0..<UInt64(60)) func extremeNumbers(seed: UInt64) throws {
+        let group = Self.groups[Int(seed) % Self.groups.count].0
+        #expect(try !replay(group, at: Site(), numbers: ExtremeNumbers(seed: seed, oneIn: 5)).text.isEmpty)
+    }
+
     @Test func aMixedGroupIsStuckWhicheverMemberSentTheLastHeartbeat() throws {
         let report = try replay("spring", at: Site(), edit: .replace(203, "PASSIVELY", "ACTIVELY"))
         #expect(report.failures == [.progress], "\(report.text)")
@@ -53,7 +61,10 @@ import Testing
         #expect(report.text.contains("will skip messages") == fails && report.clientFails == fails, "\(report.text)")
     }
 
-    private func replay(_ group: String, at site: Site, edit: GroupTests.Edit? = nil) throws -> DoctorReport {
+    private func replay(_ group: String, at site: Site, edit: GroupTests.Edit? = nil, numbers: ExtremeNumbers? = nil)
+        throws -> DoctorReport
+    {
+        var numbers = numbers
         let offsets = try #require(Capture.watched.first { $0.request == 208 && $0.fields["consumerGroup"] == group })
         let (port, topic) = (Port(.broker(), routes: [:]), offsets.fields["topic"] ?? "")
         port.name = offsets.broker
@@ -63,6 +74,9 @@ import Testing
             }
             if let sample = world.time < change ? samples.first : samples.last { answer = sample.answer(to: request) }
             edit?.apply(request, &answer)
+            if let body = numbers?.applied(to: String(decoding: answer?.body ?? [], as: UTF8.self)) {
+                answer?.body = Array(body.utf8)
+            }
         }
         let count = Int32(LooseJSON(Array(offsets.body.utf8))["offsetTable"].entries?.count ?? 0)
         try site.addNameServer(topic, on: [(port.name, site.open(port))]) { $0.queueDatas[0].readQueueNums = count }

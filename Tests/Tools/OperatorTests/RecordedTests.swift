@@ -36,6 +36,26 @@ import Testing
         #expect(Array(text.components(separatedBy: "\n").difference(from: expected)) == [])
     }
 
+    /// No number in a node's answer crashes a command, the live view or the console.
+    @Test(.slow, arguments: Situation.all.indices) func extremeNumbers(inSituation index: Int) throws {
+        var situation = Situation.all[index]
+        situation.servers = [:]
+        let commands = Self.commands + ["clients", "drain broker-1 --dry-run"]
+        let original = try RecordedAnswers(of: situation)
+        for seed in UInt64(10 * index)..<UInt64(10 * index + 10) {
+            var (numbers, recorded) = (ExtremeNumbers(seed: seed, oneIn: 12), original)
+            recorded.text = original.text.components(separatedBy: "\n").map { line in
+                guard let body = line.firstIndex(of: "{") else { return line }
+                return line[..<body] + numbers.applied(to: String(line[body...]))
+            }.joined(separator: "\n")
+            _ = try watch(situation, recorded, isIntact: false)
+            guard seed % 10 == 0 else { continue }
+            for (command, output) in zip(commands, try runCommands(situation, recorded, commands)) {
+                #expect(output.contains(/exit\([0-3]\)\n$/), "\(command), seed \(seed), \(numbers.changed): \(output)")
+            }
+        }
+    }
+
     /// Apache's 4.x never answers a request that it does not know, where 5.x refuses it.
     @Test func apaches4IsTreatedAsIts5() throws {
         let commands = [
@@ -128,8 +148,9 @@ import Testing
     }
 
     /// Polls the answers for eight seconds of virtual time, as `status --watch` and the console do.
-    private func watch(_ situation: Situation, _ recorded: RecordedAnswers) throws -> (screen: [String], stream: String)
-    {
+    private func watch(_ situation: Situation, _ recorded: RecordedAnswers, isIntact: Bool = true) throws -> (
+        screen: [String], stream: String
+    ) {
         let world = World(seed: 1)
         defer { world.tearDown() }
         (world.defaultConditions.latency, world.defaultConditions.jitter) = (1_000, 0)
@@ -149,7 +170,7 @@ import Testing
         poller.start()
         world.run(for: .seconds(8.5))
         poller.stop()
-        for (index, node) in nodes.enumerated() {
+        for (index, node) in nodes.enumerated() where isIntact {
             // Hearsay's nodes are not asked for the cluster list in each round, and Apache's log an error at each unknown request.
             let code = situation.servers[index] == nil ? RequestCode.getBrokerClusterInfo : RequestCode.getNodeStatus
             #expect(node.codes.count { $0 == code } <= 1 || situation.servers[index] == .denying)

@@ -104,7 +104,7 @@ final class ReplayedNode: RemotingServerHandler {
         var status = try JSONSerialization.jsonObject(with: Data(body.utf8)) as? Object ?? [:]
         let (since, groups) = (Int(request["sinceEvent"] ?? "") ?? 0, request["topicsOf"] ?? "")
         status["events"] = (status["events"] as? [Object])?.filter { $0["sequence"] as? Int ?? 0 > since }
-        status["uptimeMillis"] = (status["uptimeMillis"] as? Int ?? 0) + elapsedMillis()
+        status["uptimeMillis"] = (status["uptimeMillis"] as? Int ?? 0) &+ elapsedMillis()
         var topics = status["topics"] as? Object ?? [:]
         topics["groups"] = (topics["groups"] as? [Object])?.filter { groups.contains($0["broker"] as? String ?? "?") }
         status["topics"] = topics

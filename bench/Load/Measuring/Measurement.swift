@@ -109,7 +109,9 @@ package struct Measurement: Codable, Sendable {
         return (0..<(all.map(\.count).min() ?? 0)).map { node in Spread(all.map { $0[node] }) }
     }
     /// The kind of loop and its pace, for people.
-    package var pacing: String { loop == "open" ? "open loop, \(pace.short)/s" : "closed loop, depth \(Int(pace))" }
+    package var pacing: String {
+        loop == "open" ? "open loop, \(pace.short)/s" : "closed loop, depth \(pace.decimals(0))"
+    }
     /// The notes that explain wrong or missing responses; empty if there were none.
     package var reasons: [String] {
         let others = [GeneratorLoad.warning, CPUQuota.warning, WarmUp.warning, WarmUp.roundsWarning]

@@ -30,7 +30,7 @@ struct LatencyPlot {
         var canvas = Canvas(
             width: 760, height: 440 + Double(series.count) * Self.legendHeight, title: title,
             subtitle: "Latency by percentile, all repetitions together; \(method)")
-        let points = series.flatMap { $0.measurement.distribution.map(\.value) }.filter { $0 > 0 }
+        let points = series.flatMap { $0.measurement.distribution.map(\.value) }.filter { $0 > 0 && $0.isFinite }
         let low = Glibc.floor(log10(max(0.1, points.min() ?? 1)))
         let high = max(low + 1, Glibc.ceil(log10(max(1, points.max() ?? 10))))
         let plot = (
@@ -91,7 +91,7 @@ struct LatencyPlot {
         let pace =
             measurement.loop == "open"
             ? "\(measurement.pace.short)/s due\(measurement.isSaturated ? ", SATURATED" : "")"
-            : "closed loop, depth \(Int(measurement.pace))"
+            : "closed loop, depth \(measurement.pace.decimals(0))"
         canvas.text(
             Self.left + 50, place,
             "\(entry.name): \(pace), p99 \(Self.time(measurement.latency(99).overall)), \(measurement.wrong) wrong"

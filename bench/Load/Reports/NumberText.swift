@@ -1,14 +1,17 @@
 extension Double {
+    /// False for NaN, for infinity, and for a quotient of stored figures that is too large for an integer with its decimals.
+    private var isPrintable: Bool { magnitude < 1e15 }
+
     /// Three digits or so, for people: `0.123`, `4.56`, `78.9`, `1,234`; `-` for no number.
     package var short: String {
-        guard isFinite else { return "-" }
+        guard isPrintable else { return "-" }
         if magnitude >= 100 || self == 0 { return Int(rounded()).grouped }
         return decimals(magnitude >= 10 ? 1 : magnitude >= 1 ? 2 : 3)
     }
 
     /// A fixed number of decimals.
     package func decimals(_ count: Int) -> String {
-        guard isFinite else { return "-" }
+        guard isPrintable else { return "-" }
         var scale = 1.0
         for _ in 0..<count { scale *= 10 }
         let scaled = Int((magnitude * scale).rounded())

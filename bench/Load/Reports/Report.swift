@@ -81,7 +81,7 @@ package struct Report: Codable, Sendable {
         decoder.nonConformingFloatDecodingStrategy = .convertFromString(
             positiveInfinity: "inf", negativeInfinity: "-inf", nan: "nan")
         do {
-            return try decoder.decode(Report.self, from: Data(text.utf8))
+            return try decoder.decode(Bounded<Report, FileBounds>.self, from: Data(text.utf8)).value
         } catch {
             throw LoadError(.usage, "\(path): not a hearsay-bench result file")
         }

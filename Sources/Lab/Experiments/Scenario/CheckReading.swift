@@ -97,7 +97,9 @@ struct CheckReading {
             guard let arm = Arm(rawValue: words[2]), scenario.arms.contains(arm) else {
                 throw ValueFault("names no arm of this file\(hint(words[2], scenario.arms.map(\.rawValue)))")
             }
-            guard !isLeast, words[0].hasSuffix("%"), let percent = Double(words[0].dropLast()), percent >= 0 else {
+            guard !isLeast, words[0].hasSuffix("%"), let percent = Double(words[0].dropLast()), percent.isFinite,
+                percent >= 0
+            else {
                 throw ValueFault("is not a share of another arm; for example: at most 50% of \(arm.rawValue)")
             }
             return .atMostOf(arm, factor: percent / 100)

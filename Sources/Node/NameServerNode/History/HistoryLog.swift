@@ -111,7 +111,8 @@ struct HistoryLog {
         let rest = line[(kindEnd + 1)...]
         if line[(end + 1)..<kindEnd].elementsEqual(traffic.utf8) {
             let columns = rest.split(separator: tab, maxSplits: 3, omittingEmptySubsequences: false)
-            return columns.count == 3 && columns.allSatisfy { number($0) != nil } ? (time, true) : nil
+            // With 12 digits, the sum of all lines fits.
+            return columns.count == 3 && columns.allSatisfy { $0.count <= 12 && number($0) != nil } ? (time, true) : nil
         }
         var (tabs, isPlain) = (0, true)
         for byte in line {

@@ -1,3 +1,4 @@
+import Basics
 import FoundationEssentials
 import Remoting
 import RemotingTransport
@@ -23,9 +24,9 @@ extension CallResult {
     /// One of RocketMQ's bodies.
     package func decoded<Body: RemotingBody>(_: Body.Type) -> Body? { body.flatMap { try? Body.decode($0) } }
 
-    /// One of the documents of NodeReport.
+    /// One of the documents of NodeReport, with its numbers within `AnswerBounds`.
     package func document<Document: Decodable>(_: Document.Type) -> Document? {
-        body.flatMap { try? JSONDecoder().decode(Document.self, from: Data($0)) }
+        body.flatMap { try? JSONDecoder().decode(Bounded<Document, AnswerBounds>.self, from: Data($0)).value }
     }
 }
 

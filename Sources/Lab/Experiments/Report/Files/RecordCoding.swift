@@ -1,10 +1,11 @@
+import Basics
 import FoundationEssentials
 
 extension Sequence<UInt8> {
-    /// The value that the bytes are as JSON.
+    /// The value that the bytes are as JSON. A number beyond `FileBounds` is an error.
     func decoded<Value: Decodable>(_ type: Value.Type) throws(ExperimentError) -> Value {
         do {
-            return try JSONDecoder().decode(type, from: Data(self))
+            return try JSONDecoder().decode(Bounded<Value, FileBounds>.self, from: Data(self)).value
         } catch {
             throw ExperimentError("\(error)")
         }

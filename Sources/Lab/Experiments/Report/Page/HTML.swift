@@ -23,9 +23,9 @@ struct HTML: ExpressibleByStringInterpolation {
         mutating func appendInterpolation(_ string: String) { text += HTML.escaped(string) }
         mutating func appendInterpolation(_ number: Int) { text += String(number) }
 
-        /// For coordinates: at most three places.
+        /// For coordinates: at most three places. A quotient of stored figures can be any number, and is 0 if it is absurd.
         mutating func appendInterpolation(_ number: Double) {
-            let thousandths = Int((number * 1000).rounded())
+            let thousandths = Int(exactly: (number * 1000).rounded()) ?? 0
             if thousandths % 1000 == 0 {
                 text += String(thousandths / 1000)
             } else {
