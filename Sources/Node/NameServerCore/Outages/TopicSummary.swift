@@ -21,6 +21,8 @@ struct TopicSummary {
     private(set) var missing: [NodeStatus.MissingTopic]
     private(set) var mostMissed: [NodeStatus.MissingTopic]
     let brokenOrders: [BrokenOrders.Listed]
+    /// By broker name.
+    let orderedQueues: [String: OrderedQueues]
     /// When it was made, and `TopicScan.readCount` at that time.
     fileprivate let madeAt: Instant, readCount: Int
 
@@ -35,6 +37,7 @@ struct TopicSummary {
         }
         mostMissed = all.prefix(Self.mostMissedLimit).map { CallerReport.report(ofMissing: $0, now: now, node) }
         brokenOrders = node.topicScan.brokenOrders.listed
+        orderedQueues = OrderedQueues.all(at: node)
     }
 
     /// The same with the durations as of `now`.
@@ -56,7 +59,9 @@ struct TopicSummary {
 extension NameServer {
     /// The number of topics that making a summary reads.
     private var summarySize: Int {
-        topicScan.outages.count + topicScan.partialOutages.count + topicScan.closed.count
+        let ordered = registry.tables.topics.ordered.count + (keyValues[KeyValueStore.orderTopicNamespace]?.count ?? 0)
+        return (registry.excludesNobody ? 0 : ordered) + topicScan.outages.count + topicScan.partialOutages.count
+            + topicScan.closed.count
             + topicScan.brokenOrders.missing.count + callers.misses.count
     }
 

@@ -11,7 +11,7 @@ extension NameServer {
     package func findings(now: Instant, wallTime: WallTime) -> [NodeFinding] {
         let summary = topicSummary(now: now, wallTime: wallTime)
         var found = masterlessFindings(at: wallTime) + outageFindings(summary, now: now)
-        found += brokerFindings(now: now, wallTime: wallTime) + drains(at: wallTime).map(\.finding)
+        found += brokerFindings(summary, now: now, wallTime: wallTime) + drains(at: wallTime).map(\.finding)
         if detector.drainedCount > 0 { found += obstacles(wiped: wipedBrokers).compactMap(\.finding) }
         return found + sharedTopics + summary.missing.map(\.finding) + summary.brokenOrders.map(\.finding)
     }
@@ -42,11 +42,17 @@ extension NameServer {
         } + viewOutages(now: now).map { $1.finding(view: $0) }
     }
 
-    private func brokerFindings(now: Instant, wallTime: WallTime) -> [NodeFinding] {
+    private func brokerFindings(_ summary: TopicSummary, now: Instant, wallTime: WallTime) -> [NodeFinding] {
         var found = BrokerList.silent(in: registry.tables, now: now).map {
             NodeFinding(.silentAtNode, $0, [.seconds: $1.inSeconds], sinceMillis: $1.wholeMilliseconds)
         }
-        found += exclusionFindings
+        found += excludedBrokers.map { broker in
+            var finding = NodeFinding(.excludedBroker, broker)
+            if broker.id == 0, let kept = summary.orderedQueues[broker.name] {
+                (finding.topics, finding.topicCount) = (kept.topics, kept.count)
+            }
+            return finding
+        }
         let (silent, unprobed) = portProblems(now: now)
         found += silent.map { NodeFinding(.silentPort, $0) }
         // One firewall usually hides all brokers, so they are one problem.
