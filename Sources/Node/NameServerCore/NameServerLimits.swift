@@ -22,7 +22,7 @@ package struct NameServerLimits: Hashable, Sendable {
     /// Pairs of connection and topic that are remembered for `hearsay clients` and `drain --wait`.
     package var clientLookups = 262_144
     /// Registration bodies of at most this many bytes are decoded at once, larger ones on a worker thread; compressed
-    /// ones count sixteen times. Where most of a table stands as it did, this much of it may be new. Default 256 KiB: below that
+    /// ones count sixteen times. Where most of a table stands as it did, this much or a quarter of it may be new. Default 256 KiB: below that
     /// decoding takes less than a millisecond.
     package var inlineBodyBytes = 256 << 10
     /// Bytes of registrations that wait for a worker thread, are being decoded or wait for the tables; compressed ones count

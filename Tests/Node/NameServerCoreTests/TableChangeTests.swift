@@ -82,6 +82,19 @@ import Testing
         #expect(node.routeData(second.topics[5].topicName)?.queueDatas.first?.readQueueNums == 3)
     }
 
+    /// The record keeps the replaced topics for a while, in front of the others.
+    @Test func onlyTheDifferenceIsReadAfterManyReplacements() {
+        let node = CoreNode()
+        var table = Registration().with { $0.topics = Self.table(1_000) }
+        node.register(table)
+        for round in 1...30 {
+            for step in 0..<50 { table.topics[20 * step + round % 20] = Registration.topic("new-\(round)-\(step)") }
+            table.version = Self.version(Int64(1 + round))
+            node.register(table)
+        }
+        #expect(node.core.counters.partlyReadBodies == 30)
+    }
+
     /// How many topics are read depends on where the change lies in the table.
     @Test("A whole table with one changed topic is not refused as an increment", arguments: 2...20, [false, true])
     func acceptsOneChange(count: Int, isAdded: Bool) {

@@ -22,6 +22,10 @@ package enum MicroBenchmark: String, CaseIterable, Sendable {
     case onePercent
     /// The same with what gossip needs kept.
     case onePercentProtected
+    /// One that replaces 1 % of the topics by new ones, round after round, so that the node's record has many outdated topics.
+    case onePercentReplaced
+    /// One with the same topics in another order.
+    case anotherOrder
     /// One in which all topics have changed.
     case allChanged
     /// A compressed body inflated, and nothing else.
@@ -68,6 +72,14 @@ package enum MicroBenchmark: String, CaseIterable, Sendable {
         case .onePercent: changes(size, rounds, changed: max(1, size / 100), "1 % changed")
         case .onePercentProtected:
             changes(size, rounds, changed: max(1, size / 100), hasImages: true, "1 % changed, with images")
+        case .onePercentReplaced:
+            evolving(size, rounds, "1 % replaced") { numbers, round, random in
+                for step in 0..<max(1, size / 100) {
+                    numbers.remove(at: Int.random(in: numbers.indices, using: &random))
+                    numbers.insert((round + 1) * size + step, at: Int.random(in: 0...numbers.count, using: &random))
+                }
+            }
+        case .anotherOrder: evolving(size, rounds, "another order") { $0.shuffle(using: &$2) }
         case .allChanged: allChanged(size, rounds)
         case .inflate: inflate(size, rounds)
         case .heartbeatCompressed: heartbeat(size, rounds, .v5, isCompressed: true)
@@ -166,6 +178,27 @@ package enum MicroBenchmark: String, CaseIterable, Sendable {
         let times = timed(rounds) { round in node.send(frames[round % frames.count]) }
         let form = isCompressed ? ", compressed" : ""
         return figure("register \(size.grouped) topics\(form), \(what)", times, bytes: frames[0].count)
+    }
+
+    /// Times registrations of a table that `change` edits before each round, and compares them with an unchanged one.
+    private func evolving(
+        _ size: Int, _ rounds: Int, _ what: String, change: (inout [Int], Int, inout SeededGenerator) -> Void
+    ) -> LimitFigure {
+        let (fleet, node) = (Fleet(brokers: 1, topics: size), CoreUnderTest(hasImages: true))
+        var (numbers, random, frame) = (Array(0..<size), SeededGenerator(seed: 1), [UInt8]())
+        node.register(fleet, broker: 0)
+        func prepare(_ round: Int) {
+            change(&numbers, round, &random)
+            let body = RegistrationBody.encode(
+                topics: numbers.map { TopicConfig(topicName: fleet.topic($0, of: 0)) },
+                dataVersion: fleet.dataVersion(2 + round), compressed: false, version: fleet.style.version)
+            frame = fleet.registrationFrame(of: 0, body: body)
+        }
+        let times = timed(rounds, before: prepare) { node.send(frame) }
+        let unchanged = timed(rounds) { node.send(frame) }
+        return LimitFigure(
+            "register \(size.grouped) topics, \(what)", times, "µs",
+            detail: "\((times.median / unchanged.median).short) times an unchanged registration")
     }
 
     private func allChanged(_ size: Int, _ rounds: Int, isCompressed: Bool = false) -> LimitFigure {

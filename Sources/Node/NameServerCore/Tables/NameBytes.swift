@@ -1,23 +1,15 @@
 // Comparing names as bytes, without making strings.
 
+import Remoting
+
 extension UnsafeRawBufferPointer {
     /// Whether both hold the same bytes. Eight at a time: names are short, a call to memcmp costs more than it saves.
+    @inline(__always)
     func isSame(as other: UnsafeRawBufferPointer) -> Bool {
-        guard count == other.count else { return false }
-        var offset = 0
-        while offset + 8 <= count {
-            if loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-                != other.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-            {
-                return false
-            }
-            offset += 8
+        guard count == other.count, let start = baseAddress, let otherStart = other.baseAddress else {
+            return count == other.count
         }
-        while offset < count {
-            if self[offset] != other[offset] { return false }
-            offset += 1
-        }
-        return true
+        return areEqual(start, otherStart, count)
     }
 
     /// Whether these bytes stand before the others in byte order.

@@ -116,7 +116,8 @@ struct ReplicaTopics {
                 guard let id = names.lookup(bytes.part(topic.nameStart, topic.nameLength)),
                     let place = finder.place(of: id, in: ids)
                 else { continue }
-                if body.kept.contains(where: { $0.first <= place && place < $0.end }) { return true }
+                let next = body.kept.partitioningIndex { $0.end > place }
+                if next < body.kept.count, body.kept[next].first <= place { return true }
             }
             return false
         }
@@ -151,7 +152,7 @@ struct ReplicaTopics {
         let known = ids.count
         if body.topicCount != 1 { lapsed = 0 }
         let named = store(body, numbers, &names)
-        let (sorted, total) = (named.sorted { $0.lowerBound < $1.lowerBound }, named.reduce(0) { $0 + $1.count })
+        let (sorted, total) = (named.ascending(below: ids.count), named.reduce(0) { $0 + $1.count })
         let isPiece = inPieces > 0 && unnumbered == 0 && !named.contains { $0.overlaps(known - inPieces..<known) }
         inPieces = isPiece ? inPieces + total : total
         spans[spans.count - 1].count += ids.count - known
@@ -319,54 +320,6 @@ struct ReplicaTopics {
 
     /// Gives up the references to the names. The record must not be used afterwards.
     func release(_ names: inout Names) { for id in ids { names.release(id) } }
-}
-
-/// Finds the topics of a body among the first `end` topics of a record. Brokers keep their order, so it is usually the next one.
-private struct PlaceFinder {
-    /// After so many linear searches, a dictionary is faster.
-    private static let searchLimit = 16
-
-    private let end: Int
-    private var next = 0, nextKept = 0, searches = 0
-    private var places: [TopicID: Int]?
-
-    init(end: Int) { self.end = end }
-
-    /// The next places that were recognised by their text, if they come before this topic of the body.
-    mutating func skipKept(of body: RegistrationBody, before index: Int) -> Range<Int>? {
-        guard nextKept < body.kept.count, body.kept[nextKept].readBefore == index else { return nil }
-        (next, nextKept) = (body.kept[nextKept].end, nextKept + 1)
-        return body.kept[nextKept - 1].first..<next
-    }
-
-    mutating func place(of id: TopicID, in ids: ContiguousArray<TopicID>) -> Int? {
-        if next >= end || ids[next] != id {
-            searches += 1
-            if searches == Self.searchLimit { places = Dictionary(uniqueKeysWithValues: zip(ids, 0..<end)) }
-            guard let found = places == nil ? ids[..<end].firstIndex(of: id) : places?[id] else { return nil }
-            next = found
-        }
-        next += 1
-        return next - 1
-    }
-}
-
-extension [Range<Int>] {
-    /// Appends the range, or extends the last one by it.
-    fileprivate mutating func join(_ range: Range<Int>) {
-        guard let last, last.upperBound == range.lowerBound else { return append(range) }
-        self[count - 1] = last.lowerBound..<range.upperBound
-    }
-}
-
-extension ContiguousArray {
-    /// Keeps only these ranges, in this order.
-    fileprivate mutating func keep(_ ranges: [Range<Int>]) {
-        var kept = Self()
-        kept.reserveCapacity(ranges.reduce(0) { $0 + $1.count })
-        withUnsafeBufferPointer { for range in ranges { kept += UnsafeBufferPointer(rebasing: $0[range]) } }
-        self = kept
-    }
 }
 
 /// The values of a record's topics, with their hash. Each change updates it, so it costs only its difference.

@@ -48,7 +48,7 @@ extension RegistrationBody {
     ///
     /// - Parameters:
     ///   - known: of a body with the same request version.
-    ///   - limit: bytes that may be read; of a compressed body eight times as many that it may inflate to.
+    ///   - limit: bytes that may be read, or a quarter of JSON if that is more. A compressed body may inflate to eight times as many.
     /// - Returns: nil when it is to be decoded as a whole: it is malformed, or nearly all of it is new.
     package static func difference(
         _ body: UnsafeRawBufferPointer, since known: TopicRuns, version: Int32, readingAtMost limit: Int,

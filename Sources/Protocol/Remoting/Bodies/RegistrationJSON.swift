@@ -26,7 +26,7 @@ struct RegistrationJSON: ~Copyable {
 
     /// - Parameters:
     ///   - known: what was remembered of the body before. All that is unusual is then an error, as if malformed.
-    ///   - readLimit: bytes; likewise, if more have to be read.
+    ///   - readLimit: bytes; likewise, if more have to be read, and these are over a quarter of the text so far.
     init(receivedAt: WallTime, known: TopicRuns? = nil, readingAtMost readLimit: Int = .max) {
         self.receivedAt = receivedAt
         self.readLimit = readLimit
@@ -70,11 +70,14 @@ struct RegistrationJSON: ~Copyable {
     /// Of the smallest topics.
     private static let usualTopicBytes = 128
 
+    /// A quarter takes about as long to read as the whole text took to receive, which the caller has also waited for.
+    private func mayRead(_ bytes: Int, _ reader: JSONReader) -> Bool { bytes <= max(readLimit, reader.position / 4) }
+
     /// What has been read up to here must be UTF-8, and not too much.
     private mutating func check(upTo end: UnsafePointer<UInt8>, _ reader: JSONReader) throws(RemotingError) {
         guard let start = checked else { return }
         readBytes += end - start
-        guard readBytes <= readLimit, UnsafeRawBufferPointer(start: start, count: end - start).isUTF8 else {
+        guard mayRead(readBytes, reader), UnsafeRawBufferPointer(start: start, count: end - start).isUTF8 else {
             throw reader.fault("too much, or no UTF-8")
         }
         checked = end
@@ -167,7 +170,9 @@ struct RegistrationJSON: ~Copyable {
         let start = key.start - 1
         let text = UnsafeRawBufferPointer(start: start, count: reader.end - start)
         guard let (runs, end) = finder?.find(key.raw, text, read: builder.topics.count) else {
-            if isLarge, finder?.isHopeless == true { throw reader.fault("all is new") }
+            if isLarge, finder?.isHopeless == true || !mayRead(readBytes + (start - (checked ?? start)), reader) {
+                throw reader.fault("too much is new")
+            }
             return false
         }
         // A single byte in front of it is a comma.

@@ -175,6 +175,8 @@ struct RunFinder {
     mutating func find(
         _ name: UnsafeRawBufferPointer, _ text: UnsafeRawBufferPointer, read: Int
     ) -> (runs: ArraySlice<TopicRuns.Run>, end: Int)? {
+        // Topics that the broker has dropped are unknown runs. There can be any number of them, so they do not count as missing.
+        while next < runs.count, runs[next].bytes == 0 { (next, place) = (next + 1, place + runs[next].topics) }
         guard next < runs.count, let start = text.baseAddress else { return nil }
         let mark = TopicRuns.mark(of: name)
         var (index, first) = (next, place)

@@ -2,7 +2,7 @@
 
 /// Whether `count` bytes at two places are equal. With a constant `count` only the loads and compares remain.
 @inline(__always)
-func areEqual(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ count: Int) -> Bool {
+package func areEqual(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ count: Int) -> Bool {
     if count >= 8 {
         var offset = 0
         while offset <= count - 8 {
