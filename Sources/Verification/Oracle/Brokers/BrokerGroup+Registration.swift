@@ -80,6 +80,8 @@ extension BrokerGroup {
         guard let broker = expired[place] else { return nil }
         let (new, smallest) = (Registration(broker, named: name, at: place, on: connection), smallestID)
         _ = register(new, at: now, settings, isRevival: true)
+        // The queues come from the tables, so the broker has not named them again.
+        live[place]?.named = broker.entry.named
         if contributesTopics(new) {
             repeatedMappings.merge(broker.repeatedMappings) { $1 }
             if broker.hasSetPermissions { hasSetPermissions = true }

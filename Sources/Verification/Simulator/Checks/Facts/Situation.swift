@@ -46,7 +46,11 @@ struct Situation {
         return max(sound, resumedAt[node.host.index], resumedAt[broker.host.index], broker.host.poweredAt)
     }
 
-    var reachesBroker: Int64 { max(reachesHost ?? now, broker.startedAt) }
+    /// Whether the node knows the broker only from its peers.
+    private var isCopy: Bool { wire.registeredAt == nil && wire.copiedAt != nil }
+
+    /// A node that cannot probe a copy has no way to reach it before it registers.
+    var reachesBroker: Int64 { isCopy && !canProbe ? now : max(reachesHost ?? now, broker.startedAt) }
 
     /// When a closed connection or a refused probe has shown the node that the broker was killed ("Limits of closeGrace").
     var proofOfKill: Int64? {
@@ -75,7 +79,10 @@ struct Situation {
             && wire.registeredID ?? broker.brokerID == broker.brokerID
         // A refusal counts only once the registration connection has closed.
         let isShown = (portWorked || isReported) && !wire.isRegistrationOpen && !broker.deniesProbes
-        let closed = wire.registrationClosedAt
+        // For a copy, that holds for the peers' connections, which can outlast a crash of the host (invariant 11).
+        let connections = isCopy ? cluster.nodes.map { cluster.truth.wire[$0, broker] } : [wire]
+        if connections.contains(where: \.isRegistrationOpen) { return nil }
+        let closed = connections.map(\.registrationClosedAt).max() ?? 0
         return canProbe && isShown && !looksLikeFirewall
             ? max(
                 portWorked ? killed : reportedAt ?? killed, dropped, closed,

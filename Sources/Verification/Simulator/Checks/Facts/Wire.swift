@@ -54,6 +54,8 @@ final class Wire {
     private(set) var received: [Heartbeats]
     /// By broker: when a registration connection that was not idle for the whole timeout last closed, at any node.
     private(set) var closedEarlyAt: [Int: Int64] = [:]
+    /// By broker: the latest `Contact.registrationClosedAt` or `rejectedAt`, also of a node that has restarted since.
+    private(set) var doubtedAt: [Int: Int64] = [:]
     /// By node, then broker name: the last registration with id 0, and the last one over another connection that was still open then.
     private var masters: [[String: (stream: SimulatedStream, time: Int64, rivalTime: Int64?)]]
     /// By `KeyedHash.replica`: the brokers whose ports have refused or closed the probe of a node without a registration connection.
@@ -127,10 +129,12 @@ final class Wire {
         {
             for role in cluster.allBrokers[broker].roles { refusing[SimulatedNode.hash.replica(role)] = broker }
             contacts[node][broker, default: Contact()].rejectedAt = time
+            doubtedAt[broker] = time
         }
         if contacts[node][broker]?.connection === stream { contacts[node][broker]?.closedAt = time }
         guard contacts[node][broker]?.registration === stream else { return }
         contacts[node][broker]?.registrationClosedAt = time
+        doubtedAt[broker] = time
         let idle = time - (contacts[node][broker]?.readAt ?? 0)
         if idle < cluster.allBrokers[broker].timeout.wholeNanoseconds { closedEarlyAt[broker] = time }
     }

@@ -52,10 +52,7 @@ final class NotExcludedEarly: GossipCheck, Invariant {
         guard cluster.truth.views[node.index][broker.index].token == nil, wire.copiedAt != nil else {
             return wire.refusalReportedAt
         }
-        let ends = cluster.nodes.map { cluster.truth.wire[$0, broker] }.flatMap {
-            [$0.registrationClosedAt, $0.rejectedAt]
-        }
-        return (ends + [wire.refusalReportedAt]).compactMap { $0 }.filter { $0 > 0 }.max()
+        return [cluster.truth.wire.doubtedAt[broker.index], wire.refusalReportedAt].compactMap { $0 }.max()
     }
 
     /// Whether the broker has neither registered nor answered a new probe here since such a doubt.

@@ -107,7 +107,7 @@ final class OneView: Invariant {
         }
         let writable = route?.writableGroups ?? []
         let silent = writable.filter { all.brokerAddrTable[$0]?.brokerAddrs[0] == nil }
-        let restored = silent == writable || topic == SimulatedBroker.orderedTopic ? silent : []
+        let restored = silent == writable || node.hasOrder(topic) ? silent : []
         let excluded = node.excludedAddresses
         for shown in route?.brokerDatas ?? [] {
             let staysListed =

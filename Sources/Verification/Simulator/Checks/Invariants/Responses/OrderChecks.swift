@@ -43,13 +43,15 @@ final class KeysStay: GossipCheck, Invariant {
         guard master.roles == [master.replica], master.replica.id == 0, master.identity.release == .v5,
             node.excludedAddresses[name]?.contains(master.replica.address) == true,
             master.topics[topic] != nil, master.dropped[topic] == nil, !master.wasReadOnly,
+            // With this setting of Apache's, an increment deletes the master's other topics.
+            !cluster.options.traits.contains(.deleteTopicWithBrokerRegistration),
             !cluster.administrator.deeds.contains(where: { Self.concerns($0.command, name) })
         else { return false }
-        // A close or a refusal may show a kill, unless the master has answered a later probe of this node.
-        let sign = max(0, cluster.truth.wire[node, master].sign - IntendedDifference.recovery.wholeNanoseconds)
-        let isDoubted = cluster.nodes.map { cluster.truth.wire[$0, master] }.contains {
-            max($0.registrationClosedAt, $0.rejectedAt ?? 0, $0.refusalReportedAt ?? 0) > sign
-        }
+        // A close or a refusal may show a kill, unless the master has since answered a probe of this node, or registered there.
+        let own = cluster.truth.wire[node, master]
+        let sign = max(
+            0, max(own.answeredAt ?? 0, own.registeredAt ?? 0) - IntendedDifference.recovery.wholeNanoseconds)
+        let isDoubted = max(cluster.truth.wire.doubtedAt[master.index] ?? 0, own.refusalReportedAt ?? 0) > sign
         let slaveMayAct = master.identity.enableActingMaster == true && node.servesAny(of: name)
         return !isDoubted && !slaveMayAct
     }

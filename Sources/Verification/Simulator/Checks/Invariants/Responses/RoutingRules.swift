@@ -92,7 +92,8 @@ final class RoutingRules: Invariant {
                 if ids.contains(0), writable.contains(name) { continue }
                 return "names excluded replicas of \(name), although no excluded master takes its sends"
             }
-            guard let address = group.brokerAddrs[0], marks[name]?.isForced != true,
+            // Invariant 45 says when an excluded master stays in an ordered topic beside others that take sends.
+            guard !node.hasOrder(topic), let address = group.brokerAddrs[0], marks[name]?.isForced != true,
                 route.queueDatas.contains(where: { $0.brokerName == name && $0.writeQueueNums > 0 })
             else { continue }
             let master = ReplicaIdentity(
