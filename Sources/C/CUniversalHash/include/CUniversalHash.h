@@ -22,4 +22,7 @@ struct hearsay_sums hearsay_sum(const void *text, size_t count, const void *key)
 /// The same by those that every processor of its kind has.
 struct hearsay_sums hearsay_sum_plain(const void *text, size_t count, const void *key);
 
+/// Starts to load the memory at this address, which need not be valid. Hash tables use it, and Swift has no such function.
+static inline void hearsay_prefetch(const void *address) { __builtin_prefetch(address); }
+
 #endif

@@ -1,3 +1,4 @@
+import CUniversalHash
 import Remoting
 
 /// The number that stands for a name inside the tables: dense, starting at 0, reused after the name is forgotten.
@@ -62,6 +63,29 @@ struct NameTable<Kind>: ~Copyable {
     func lookup(_ name: UnsafeRawBufferPointer) -> ID? {
         let number = slots[position(of: name, hash: Self.hash(name))].number
         return number == .max ? nil : ID(number: number)
+    }
+
+    /// Starts to load what the lookups of at most 32 names will read, and calls `found` with their likely numbers. A lookup
+    /// reads three places, each of which gives the next. In stages, the loads of all names overlap.
+    @inline(__always)
+    func prefetch(_ count: Int, name: (Int) -> UnsafeRawBufferPointer, found: (ID) -> Void) {
+        var (numbers, mask) = (InlineArray<32, UInt32>(repeating: 0), slots.count - 1)
+        for index in 0..<count {
+            numbers[index] = Self.hash(name(index))
+            slots.withUnsafeBufferPointer { hearsay_prefetch($0.baseAddress! + (Int(numbers[index]) & mask)) }
+        }
+        for index in 0..<count {
+            var position = Int(numbers[index]) & mask
+            while slots[position].number != .max, slots[position].hash != numbers[index] {
+                position = (position + 1) & mask
+            }
+            numbers[index] = slots[position].number
+            entries.withUnsafeBufferPointer { hearsay_prefetch($0.baseAddress.map { $0 + Int(numbers[index]) }) }
+        }
+        for index in 0..<count where numbers[index] != .max {
+            hearsay_prefetch(entries[Int(numbers[index])].bytes)
+            found(ID(number: numbers[index]))
+        }
     }
 
     /// The name's bytes; empty for a number that is not in use. Valid until the name is released.

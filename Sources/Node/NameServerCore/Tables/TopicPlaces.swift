@@ -46,7 +46,8 @@ struct PlaceFinder {
     @inline(__always)
     private func slot(of id: TopicID, in ids: ContiguousArray<TopicID>) -> Int {
         let mask = slots.count - 1
-        var slot = Int(truncatingIfNeeded: withUnsafeBytes(of: id.number, UniversalHash.hash) >> 32) & mask
+        // The node itself gives out the numbers, densely, and the golden ratio spreads such numbers almost without collisions.
+        var slot = Int((UInt64(id.number) &* 0x9E37_79B9_7F4A_7C15) &>> UInt64(mask.leadingZeroBitCount))
         while slots[slot] != 0, ids[Int(slots[slot]) - 1] != id { slot = (slot + 1) & mask }
         return slot
     }

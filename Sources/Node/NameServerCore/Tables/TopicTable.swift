@@ -1,4 +1,5 @@
 import Basics
+import CUniversalHash
 import NodeReport
 import Remoting
 
@@ -114,6 +115,11 @@ struct TopicTable: ~Copyable {
     func entry(of group: GroupID, in id: TopicID) -> QueueEntry? {
         guard id.index < topics.count, let position = topics[id.index].position(of: group) else { return nil }
         return QueueEntry(group: group, settings: settings[topics[id.index].entries[position].settings])
+    }
+
+    /// Starts to load what `entry(of:in:)` reads.
+    func prefetch(_ id: TopicID) {
+        if id.index < topics.count { topics[id.index].entries.withUnsafeBytes { hearsay_prefetch($0.baseAddress) } }
     }
 
     /// All topics in byte order.

@@ -1,7 +1,7 @@
 // Byte comparison and scanning in machine words; libc calls cost more than the short names of this protocol are worth.
 
 /// Whether `count` bytes at two places are equal. With a constant `count` only the loads and compares remain.
-@inline(__always)
+@inlinable @inline(__always)
 package func areEqual(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ count: Int) -> Bool {
     if count >= 8 {
         var offset = 0
@@ -18,7 +18,7 @@ package func areEqual(_ left: UnsafeRawPointer, _ right: UnsafeRawPointer, _ cou
     return true
 }
 
-@inline(__always)
+@inlinable @inline(__always)
 func word(_ base: UnsafeRawPointer, _ offset: Int = 0) -> UInt64 {
     base.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
 }
