@@ -55,10 +55,6 @@ struct PageLiveTests {
         try page.expect("#client-count", toMatch: "^0 clients")
         try session.connect().route("A").expectOK()
         try page.expect("#client-count", toMatch: "^1 client")
-        try page.go(to: "key-values")
-        try page.expect("#key-count", toMatch: "keys? on")
-        try session.connect().call(100, ["namespace": "N", "key": "later", "value": "1"]).expectOK()
-        try page.expect("#key-list", toMatch: "later")
         #expect(session.browser.complaints == [])
 
         // The console's hundreds of lookups are no traffic.

@@ -106,8 +106,7 @@ import Testing
         #expect(try node.terminate() == .exit(0))
     }
 
-    /// The page signs its other requests. If it signed this one, everybody who reaches the HTTP port could read key-values.
-    @Test func keyValuesAreReadWithoutThePagesCredentials() throws {
+    @Test func thePageSignsItsRequestsAndReadsNoKeyValues() throws {
         let (directory, listen) = (TemporaryDirectory(), try PortReservation())
         try directory.write(
             "accounts: [{accessKey: page, secretKey: 12345678, classes: [lookup]}]\n", to: "accounts.yaml")
@@ -123,19 +122,7 @@ import Testing
             listen: listen.address, in: directory)
         try RawConnection(port: node.listenPort).call(100, ["namespace": "N", "key": "k", "value": "hidden"]).expectOK()
         #expect(try RawConnection.get("/page/topics", port: port).status == 200)
-        let answer = try RawConnection.get("/page/key-values", port: port).text
-        #expect(!answer.contains("hidden") && answer.contains("ns-1 refused to list its key-values"), "\(answer)")
-        #expect(try node.terminate() == .exit(0))
-    }
-
-    @Test func keyValuesAreNotSentThroughAProxy() throws {
-        let (node, port) = try serve([], in: TemporaryDirectory())
-        try RawConnection(port: node.listenPort).call(100, ["namespace": "N", "key": "k", "value": "hidden"]).expectOK()
-        #expect(try RawConnection.get("/page/key-values", port: port).text.contains("hidden"))
-        let connection = try RawConnection(port: port)
-        try connection.send("GET /page/key-values HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Forwarded-For: 10.0.0.1\r\n\r\n")
-        let answer = try connection.receiveHTTP()
-        #expect(answer.status == 403 && !answer.text.contains("hidden"))
+        #expect(try RawConnection.get("/page/key-values", port: port).status == 404)
         #expect(try node.terminate() == .exit(0))
     }
 
@@ -176,7 +163,7 @@ import Testing
         ("/page/route?topic=\(String(repeating: "t", count: 1_025))", 400),
         ("/page/explain", 400), ("/page/explain?broker=a", 409), ("/page/nothing", 404), ("/page", 404),
         ("/page/page.js", 200), ("/page/words.js/x", 404), ("/page/page.css", 200),
-        ("/page/en.js", 200), ("/page/client-list", 200), ("/page/key-values", 200), ("/page/events", 400),
+        ("/page/en.js", 200), ("/page/client-list", 200), ("/page/events", 400),
         ("/page/events?seconds=59", 400), ("/page/events?seconds=60", 200), ("/page/broker-topics?broker=a", 400),
         ("/page/broker-topics?broker=a&cluster=C&node=other", 400),
         ("/page/broker-topics?broker=a&cluster=none&node=namesrv", 200),

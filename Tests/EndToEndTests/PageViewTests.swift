@@ -213,22 +213,12 @@ struct PageViewTests {
         withExtendedLifetime((nodes, held)) {}
     }
 
-    @Test func keyValuesShowWhereNodesDiffer() throws {
+    @Test func keyValuesHaveACommandAndNoValue() throws {
         let nodes = try serveAll()
-        for node in PageCluster.nodeNames {
-            let admin = try connect(to: node)
-            try admin.call(100, ["namespace": Self.markup, "key": Self.markup, "value": Self.markup]).expectOK()
-            // Gossip does not copy a key of this length.
-            let key = "only" + String(repeating: "x", count: 1_024)
-            if node == "ns-2" { try admin.call(100, ["namespace": "N", "key": key, "value": "here"]).expectOK() }
-        }
+        try connect(to: "ns-1").call(100, ["namespace": "N", "key": "k", "value": "a-secret"]).expectOK()
         let page = try open("#key-values")
-        try page.wait(for: 2, "#key-list tbody tr")
-        #expect(try page.texts("#key-list tbody tr:first-child p") == ["▲ ns-1 and ns-3: not set", "▲ ns-2: here"])
-        #expect(try page.texts("#key-list tbody tr:last-child > *") == [Self.markup, Self.markup, Self.markup])
-        try page.search("only", in: "key")
-        try page.wait(for: 1, "#key-list tbody tr")
-        try expectNoMarkup(page)
+        #expect(try page.texts("[data-views=key-values] code") == ["hearsay admin kv export"])
+        #expect(try page.evaluate("document.body.textContent.includes('a-secret')") == .boolean(false))
         withExtendedLifetime(nodes) {}
     }
 

@@ -51,6 +51,29 @@ extension NodeProcess {
         #expect(count("connection", from: broker) == 1)
     }
 
+    /// The broker's CA, whether it requires a certificate, and what comes of the node's certificate, which is of the CA `ours`.
+    @Test(
+        .slow,
+        arguments: [
+            ("other", false, "probed", 1), ("ours", false, "probed", 1), ("ours", true, "probed", 2),
+            ("other", true, "rejectsCertificate", 2),
+        ])
+    func aNodeWithACertificateProbesWhoeverAcceptsItOrNeedsNone(
+        authority: String, isRequired: Bool, status: String, handshakes: Int
+    ) throws {
+        try TestAuthority("ours").issue("node", into: directory)
+        try TestAuthority("other").issue("broker", into: directory)
+        let node = try node("gossip: {mode: observe}\ntls: {certificate: node.pem, privateKey: node.key}")
+        let files = ["broker.pem", "broker.key", "\(authority).pem"].map(directory.file)
+        let broker = try NodeProcess.probedBroker(
+            "broker-a", at: node.port,
+            ["--tls", files[0], files[1], "--trust", files[2]] + (isRequired ? ["--require"] : []))
+        #expect(try probeStatus(of: broker, at: node) == status)
+        #expect(count("handshake", from: broker) == handshakes)
+        let report = try Command(["status", "--strict", "-n", node.address, "--timeout", "20s"])
+        #expect(report.status == .exit(0) && report.output.contains("certificate") == (status != "probed"), "\(report)")
+    }
+
     @Test func aBrokerThatLogsEveryProbeIsProbedOnce() throws {
         let node = try node()
         let broker = try broker("broker-a", "--acl")

@@ -67,7 +67,9 @@ import Testing
         let line = first.replacing("]", with: ", 203.0.113.9/32]")
         #expect(try run("status").contains(line))
         #expect(try run("doctor").contains(line))
-        #expect(try get("/metrics").text.contains(line.replacing("\"", with: "\\\"")))
+        let metrics = try get("/metrics").text
+        #expect(
+            metrics.contains(#"{broker="a:0",host="203.0.113.8",reason="address"}"#) && !metrics.contains("10.0.0.0"))
 
         try configure("access: {auditLog: audit.log}\n\(line)")
         try nodes[0].reload()
@@ -91,16 +93,47 @@ import Testing
         let stranger = try connection(to: nodes[0], from: "203.0.113.9")
         let others = (0..<300).map { number in Registration { $0.broker = "x\(number)" } }
         for attempt in [registration, registration] + others { #expect(try stranger.register(attempt).code == 16) }
-        #expect(try !run("status").contains("refused"))
+        #expect(try Command(["status", "--strict", "-n", nodes[0].address]).status == .exit(0))
+        #expect(try status().contains("are refused") && !status().contains("access.register.networks: ["))
+        let explanation = try Command(["explain", "x7", "-n", nodes[0].address]).output
+        #expect(explanation.contains("the registrations of x7:0 from 203.0.113.9 are refused"), "\(explanation)")
+        #expect(try !run("events").contains("refused"))
         #expect(try !get("/metrics").text.contains("hearsay_refused_broker{"))
 
         #expect(try stranger.register(Registration { ($0.broker, $0.id) = ("a", "1") }).code == 16)
         #expect(try status().contains("the registrations of a:1 from 203.0.113.9 are refused"))
     }
 
+    @Test(.slow) func aRefusedBrokerIsNeverCalledSilent() throws {
+        try configure()
+        try nodes[0].start()
+        var refused = try broker("b")
+        (refused.cluster, refused.heartbeatTimeoutMillis) = ("Test", "8000")
+        let (kept, links) = (try broker("a"), [try nodes[0].connect(), try nodes[0].connect()])
+        try links[1].register(refused).expectOK()
+        try configure("access.register.clusters: [C]")
+        try nodes[0].reload()
+        let hasLeft = try poll(within: .seconds(90), every: .milliseconds(200)) {
+            try links[0].register(kept).expectOK()
+            #expect(try links[1].register(refused).code == 16)
+            for text in [try status(), try Command(["explain", "b", "-n", nodes[0].address]).output] {
+                #expect(text.contains("are refused") && !text.contains(/silent|no node|disappeared/), "\(text)")
+            }
+            return try links[0].route("of-b").code == 17
+        }
+        #expect(hasLeft)
+        #expect(try !run("events").contains("no longer refused"))
+    }
+
     @Test(.slow, arguments: ["off", "observe", "protect"]) func aRestartIntoARefusalIsNotReady(mode: String) throws {
         try configure(mode: mode)
         let brokers = [("127.0.1.1", try broker("a")), ("127.0.1.2", try broker("b"))]
+        // A handover has the address that a broker registers from only if the broker answers probes there.
+        let listen = brokers[1].1.address.replacing("127.0.0.1", with: "127.0.1.2")
+        let port = try NodeProcess(
+            ProductsDirectory.executable("hearsay"),
+            arguments: ["broker", "--name", "port", "--listen", listen, "-n", try PortReservation().address])
+        defer { withExtendedLifetime(port) {} }
         var links: [String: RawConnection] = [:]
         func heartbeats() throws {
             for node in nodes {
@@ -119,6 +152,10 @@ import Testing
         }
         for node in nodes { try node.start() }
         for index in nodes.indices { try #require(try readiness(until: { $0.status == 200 }, at: index)) }
+
+        if mode == "protect" {
+            try #require(try readiness { _ in (try? nodes[1].view().brokers["b:0"]?.probe) == "probed" })
+        }
 
         let rule = "access.register.networks: [127.0.1.1]"
         try configure(mode: mode, rule)

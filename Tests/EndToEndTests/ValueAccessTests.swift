@@ -18,7 +18,7 @@ import Testing
         "b has N/k = 'SECRET', which is unknown here and older than 7 days",
     ]
 
-    @Test func aRemoteReaderGetsNoValue() throws {
+    @Test func noReaderGetsAValue() throws {
         let (http, now) = (try PortReservation(), Int(Date().timeIntervalSince1970 * 1_000))
         try directory.write(Self.oldTexts.map { "\(now)\tdiverged\t\t\t\($0)\n" }.joined(), to: "kvConfig.json.history")
         let node = try NameServerProcess(
@@ -37,11 +37,34 @@ import Testing
             let text = try get(path)
             #expect(text.contains(#"N\/k"#) && !text.contains("SECRET"), "\(path): \(text)")
         }
-        for path in ["/api/topics/A", "/page/route?topic=A"] {
-            let local = try get(path, "")
-            #expect(local.contains("broker-a:4711"))
-            #expect(try get(path) == local.replacing("broker-a:4711", with: "***"))
+        for (path, standIn) in [("/api/topics/A", "***"), ("/page/route?topic=A", "kv get ORDER_TOPIC_CONFIG A")] {
+            for text in [try get(path, ""), try get(path)] {
+                #expect(text.contains(standIn) && !text.contains("broker-a:4711"), "\(text)")
+            }
         }
+    }
+
+    @Test func aHostThatMayNotLookUpGetsAlertsWithoutNamesOfTopics() throws {
+        let http = try PortReservation()
+        let node = try NameServerProcess(
+            ["hearsay.nodes.http": http.address, "hearsay.access.lookup.networks": "127.0.0.1"], directory: directory)
+        let (broker, client) = (try node.connect(), try node.connect())
+        try broker.register(Registration { $0.topics = [.init("Merger"), .init("B")] }).expectOK()
+        try client.route("Merger").expectOK()
+        broker.close()
+        func metrics(from host: String) throws -> String {
+            let connection = try RawConnection(port: http.port, from: host)
+            try connection.send("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n")
+            return try connection.receiveHTTP().text
+        }
+        let isNamed = try poll(within: .seconds(90), every: .milliseconds(200)) {
+            _ = try client.route("Merger")
+            return try metrics(from: "127.0.0.1").contains(#"level="critical",subject="broker-a",topic="Merger""#)
+        }
+        try #require(isNamed)
+        let outside = try metrics(from: "127.0.0.2")
+        #expect(!outside.contains("Merger") && outside.contains("\nhearsay_unwritable_topics 1\n"))
+        #expect(outside.contains(#"level="critical",subject="broker-a",topic="""#))
     }
 
     @Test(arguments: oldTexts) func theConsoleDropsTheValuesOfAnEarlierRelease(text: String) throws {

@@ -1,8 +1,9 @@
 """A broker that registers every 200 ms and prints a line for each connection and probe at its listen port.
 
-usage: probed_broker.py NODE_PORT NAME [--host HOST] [--tls CERTIFICATE KEY] [--acl] [--named]
+usage: probed_broker.py NODE_PORT NAME [--host HOST] [--tls CERTIFICATE KEY [--trust CA [--require]]] [--acl] [--named]
 
 It registers from 127.0.0.1 and listens at HOST. With --tls it speaks only TLS. With --acl it answers as ACL 1.0 does.
+With --trust it asks clients for a certificate, and rejects those of another CA. With --require they must have one.
 With --named it advertises the name localhost, and registers from 127.0.0.2, as if through a gateway.
 """
 
@@ -18,6 +19,8 @@ parser.add_argument("node", type=int)
 parser.add_argument("name")
 parser.add_argument("--host", default="127.0.0.1")
 parser.add_argument("--tls", nargs=2)
+parser.add_argument("--trust")
+parser.add_argument("--require", action="store_true")
 parser.add_argument("--acl", action="store_true")
 parser.add_argument("--named", action="store_true")
 options = parser.parse_args()
@@ -52,6 +55,10 @@ async def main():
     if options.tls:
         server, client = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         server.load_cert_chain(*options.tls)
+        if options.trust:
+            server.load_verify_locations(options.trust)
+            server.verify_mode = ssl.CERT_REQUIRED if options.require else ssl.CERT_OPTIONAL
+            server.sni_callback = lambda *_: print("handshake", flush=True)
         client.check_hostname, client.verify_mode = False, ssl.CERT_NONE
     # The node may dial this port at 127.0.0.1, where no other test must get it.
     reservation = socket.socket()

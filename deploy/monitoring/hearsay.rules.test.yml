@@ -856,21 +856,21 @@ tests:
   - name: all nodes refuse one broker
     interval: 10s
     input_series:
-      - series: 'hearsay_refused_broker{job="hearsay",instance="ns-1:9878",broker="a:0",host="203.0.113.9",reason="not allowed",setting="LINE"}'
+      - series: 'hearsay_refused_broker{job="hearsay",instance="ns-1:9878",broker="a:0",host="203.0.113.9",reason="address"}'
         values: _ 1x6 stale
-      - series: 'hearsay_refused_broker{job="hearsay",instance="ns-2:9878",broker="a:0",host="203.0.113.9",reason="not allowed",setting="LINE"}'
+      - series: 'hearsay_refused_broker{job="hearsay",instance="ns-2:9878",broker="a:0",host="203.0.113.9",reason="address"}'
         values: _ 1x6 stale
     alert_rule_test:
       - alertname: HearsayRegistrationsRefused
         eval_time: 20s
         exp_alerts:
-          - exp_labels: {job: hearsay, severity: warning, kind: access, broker: "a:0", host: 203.0.113.9, reason: not allowed, setting: LINE}
+          - exp_labels: {job: hearsay, severity: warning, kind: access, broker: "a:0", host: 203.0.113.9, reason: address}
             exp_annotations:
               runbook_url: file:///usr/share/doc/hearsay/docs/alerts.md#hearsayregistrationsrefused
               summary: The nodes refuse the registrations of a:0 from 203.0.113.9
               description: >-
-                An access rule or the TLS mode keeps the broker out, so it leaves the routes: not allowed.
-                If it belongs to this cluster, change the rule at every node. LINE
+                An access rule or the TLS mode keeps the broker out, so it leaves the routes. The reason is its address.
+                hearsay status prints the rule, and the line of configuration that allows the broker.
       - {alertname: HearsayRegistrationsRefused, eval_time: 2m, exp_alerts: []}
   - name: two teams have an outage each
     interval: 10s

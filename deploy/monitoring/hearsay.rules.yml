@@ -374,7 +374,7 @@ groups:
             A limit is exceeded, a registration is malformed, or two brokers use the same id. A new topic that a broker registers
             right after a node's restart counts too, and needs no repair. Run hearsay events to see the broker and the reason.
       - alert: HearsayRegistrationsRefused
-        expr: count by (job, cluster, namespace, service, broker, host, reason, setting) (hearsay_refused_broker) > 0
+        expr: count by (job, cluster, namespace, service, broker, host, reason) (hearsay_refused_broker) > 0
         labels:
           severity: warning
           kind: access
@@ -382,8 +382,8 @@ groups:
           summary: "The nodes refuse the registrations of {{ $labels.broker }} from {{ $labels.host }}"
           runbook_url: '{{ or $externalLabels.hearsay_manual "file:///usr/share/doc/hearsay" }}/docs/alerts.md#hearsayregistrationsrefused'
           description: >-
-            An access rule or the TLS mode keeps the broker out, so it leaves the routes: {{ $labels.reason }}.
-            If it belongs to this cluster, change the rule at every node. {{ $labels.setting }}
+            An access rule or the TLS mode keeps the broker out, so it leaves the routes. The reason is its {{ $labels.reason }}.
+            hearsay status prints the rule, and the line of configuration that allows the broker.
       - alert: HearsayBrokerCountsDiffer
         expr: max by (job, cluster, namespace, service) (rocketmq_namesrv_active_brokers) - min by (job, cluster, namespace, service) (rocketmq_namesrv_active_brokers) > 0 unless on (job, cluster, namespace, service) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated|HearsayDivergence"}
         for: 5m

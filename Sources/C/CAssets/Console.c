@@ -24,9 +24,6 @@ static const struct hearsay_asset assets[] = {
     {"events.zh-CN.json", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/events.zh-CN.json"
     , 0}},
-    {"keyvalues.js", (const unsigned char[]){
-#embed "../../Tools/ClusterPage/Assets/keyvalues.js"
-    , 0}},
     {"kinds.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/kinds.js"
     , 0}},

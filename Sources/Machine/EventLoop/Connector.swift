@@ -10,6 +10,9 @@ import Platform
 final class Connector {
     /// Addresses of one name that are tried at most.
     private static let addressLimit = 16
+    /// The nanoseconds that an attempt from loopback may take. It opens at once, unless the host forwards the port to a container,
+    /// which loopback cannot reach. The same address is then dialled in the ordinary way.
+    private static let loopbackTimeout: Int64 = 250_000_000
 
     /// Written before the stream is up.
     private(set) var early = HeldBytes()
@@ -21,6 +24,8 @@ final class Connector {
     private(set) var lookup: Lookup?
     /// Not yet tried.
     private var addresses: ArraySlice<SocketAddress> = []
+    /// Whether the last attempt was from loopback.
+    private var wasFromLoopback = false
     /// Why the last attempt failed; nil = it took too long.
     private var lastError: PlatformError?
     /// libuv's; used until the stream's handle is closed, and this object lives longer.
@@ -70,9 +75,16 @@ final class Connector {
     /// Tries these from the first on.
     func attempt(_ addresses: ArraySlice<SocketAddress>) {
         guard let address = addresses.first else { return stream.finish(.connectTimeout) }
-        self.addresses = addresses.dropFirst()
+        let loopbackTargets = stream.loop.dialledFromLoopback
+        wasFromLoopback = !wasFromLoopback && !loopbackTargets.isEmpty && loopbackTargets.contains(address.address)
+        self.addresses = wasFromLoopback ? addresses : addresses.dropFirst()
         let now = Clock.monotonic()
-        let share = max(deadline.nanoseconds - now.nanoseconds, 0) / Int64(addresses.count)
+        var share = max(deadline.nanoseconds - now.nanoseconds, 0) / Int64(addresses.count)
+        if wasFromLoopback {
+            share = min(share / 2, Self.loopbackTimeout)
+            let source = SocketAddress(numeric: Address(host: address.family == AF_INET ? "127.0.0.1" : "::1", port: 0))
+            _ = source?.withSockaddr { source, _ in uv_tcp_bind(stream.tcp, source, 0) }
+        }
         startTimer(at: Instant(nanoseconds: now.nanoseconds + share))
         lastError = nil
         let status = address.withSockaddr { address, _ in

@@ -15,6 +15,9 @@ public final class EventLoop: Platform {
     /// why (descriptors or memory run out, `connectionLimit`), at most every ten seconds for each cause.
     public var onWarning: ((String) -> Void)?
 
+    /// The addresses in digits that are first dialled from 127.0.0.1 or ::1. They must be this host's.
+    package var dialledFromLoopback: Set<Address> = []
+
     /// Runs closures of other threads on this loop.
     public let mailbox: Mailbox<LoopTask>
 

@@ -33,6 +33,9 @@ public struct ServerCredentials: Sendable {
     /// What it agrees on. Default: TLS 1.2 and 1.3, with OpenSSL's choice of ciphers.
     public var ciphers = CipherChoice()
 
+    /// Whether, without an `authority`, every certificate of a client is rejected. A broker in RocketMQ's test mode does that.
+    package var trustsNobody = false
+
     /// A server that asks its clients for nothing.
     public init(identity: Identity) { self.identity = identity }
 }
@@ -82,7 +85,12 @@ extension TLSContext {
             case .optional: SSL_VERIFY_PEER
             case .require: SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
             }
-        try demandCertificate(demand, from: credentials.authority)
+        if let authority = credentials.authority {
+            try trust(authority)
+        } else if !credentials.trustsNobody {
+            SSL_CTX_set_cert_verify_callback(raw, { _, _ in 1 }, nil)
+        }
+        SSL_CTX_set_verify(raw, demand, nil)
     }
 
     /// A client's side of the remoting port: TLS 1.2 and 1.3.
@@ -94,14 +102,5 @@ extension TLSContext {
             try show(certificate, privateKey, password: password, allowsShortKeys: true)
         }
         verification = try ServerVerification(credentials, for: self)
-    }
-
-    private func demandCertificate(_ demand: Int32, from authority: CredentialFile?) throws(SecureTransportError) {
-        if let authority {
-            try trust(authority)
-        } else {
-            SSL_CTX_set_cert_verify_callback(raw, { _, _ in 1 }, nil)
-        }
-        SSL_CTX_set_verify(raw, demand, nil)
     }
 }

@@ -48,8 +48,8 @@ package struct AccessPolicy: Sendable {
         return isInside && rules.lookup.networks.contain(origin)
     }
 
-    /// Whether the origin is this host or that of another node.
-    package func isNodeHost(_ origin: RequestOrigin) -> Bool { isInCluster(origin, or: .loopback) }
+    /// Whether the origin is this host or that of another node. Peers gossip from a sidecar's address, but so does every pod.
+    package func isNodeHost(_ origin: RequestOrigin) -> Bool { !origin.isSidecar && isInCluster(origin, or: .loopback) }
 
     private func isInCluster(_ origin: RequestOrigin, or networks: Networks) -> Bool {
         Networks(networks.blocks + nodeHosts + ownAddresses).contain(origin)
@@ -103,12 +103,12 @@ package struct AccessPolicy: Sendable {
     /// Whether an HTTP request may read the tables. It can show neither a signature nor a certificate.
     package func judgeReader(from origin: RequestOrigin, needsCertificate: Bool) -> AccessVerdict {
         guard admits(.lookup, from: origin) else { return refused(.lookup, .network, remark(.lookup, origin)) }
-        let isLocal = origin.forwarding == .direct && Networks(AddressBlock.loopback + ownAddresses).contain(origin)
+        let isLocal = origin.forwarding == .direct && Networks.local.contain(origin)
         guard !isLocal, rules.lookup.needsAccount || needsCertificate else { return .allowed(accessKey: nil) }
         let need = needsCertificate ? "a certificate (tls.clientCertificates)" : "an account (access.lookup.accounts)"
         return refused(
             .lookup, .unsigned,
-            "lookups need \(need), so the console and /api answer only the node's own host, not \(origin). "
+            "lookups need \(need), so the console and /api answer only 127.0.0.1 and ::1, not \(origin). "
                 + "Use an SSH tunnel or kubectl port-forward")
     }
 

@@ -27,8 +27,8 @@ package struct AccessRules: Hashable, Sendable {
     package var register = Rule(byDefault: .private)
     /// The RocketMQ clusters whose brokers may register, sorted. Default nil: all.
     package var clusters: [String]?
-    /// Default: this machine only; and, until somebody sets this, `sharesAdministration`.
-    package var administer = Rule(byDefault: .loopback) { didSet { sharesAdministration = false } }
+    /// Default: 127.0.0.1 and ::1 only; and, until somebody sets this, `sharesAdministration`.
+    package var administer = Rule(byDefault: .local) { didSet { sharesAdministration = false } }
     /// Whether topics, key-values and write permissions may also be administered from wherever registrations are taken: who can
     /// register and unregister brokers can do as much harm. Settings are for `administer` alone: RocketMQ's lets anybody change
     /// them, which cost it CVE-2023-37582. Drains outlast every restart, so they need a node's host or an account. True unless
@@ -49,7 +49,8 @@ package struct AccessRules: Hashable, Sendable {
     /// Lets more networks administer, settings too, besides all that is allowed already.
     package mutating func allowAdministration(from blocks: [AddressBlock]) {
         let shares = sharesAdministration
-        administer.networks = Networks(administer.networks.blocks + blocks)
+        let matchesOwnHost = administer.networks.matchesOwnHost || blocks.contains { $0.contains("127.0.0.1") }
+        administer.networks = Networks(administer.networks.blocks + blocks, matchesOwnHost: matchesOwnHost)
         sharesAdministration = shares
     }
 

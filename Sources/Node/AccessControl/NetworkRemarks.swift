@@ -19,12 +19,18 @@ extension AccessPolicy {
     }
 
     func remark(_ requestClass: RequestClass, _ origin: RequestOrigin, subject: String? = nil) -> String {
-        let advice = line(allowing: [origin], requestClass).map { ". To allow it, \($0.instruction)" }
+        let pods = requestClass == .register ? ". A pod needs its whole network, because its address changes" : ""
+        let advice = line(allowing: [origin], requestClass).map { "\(pods). To allow it, \($0.instruction)" }
         return reason(requestClass, origin, subject: subject) + (advice ?? ": see access.\(requestClass).networks")
     }
 
     func remarkOnDrain(_ origin: RequestOrigin) -> String {
-        let hosts = withinLookup(AddressBlock.loopback + nodeHosts)
+        if origin.isSidecar {
+            return
+                "drains are not allowed from \(origin), because a sidecar passes on every pod's requests from there. Run the "
+                + "command in a node's pod with -n 127.0.0.1:PORT, or sign it with an admin account (access.accountsFile)"
+        }
+        let hosts = withinLookup(Networks.local.blocks + nodeHosts.filter { !AddressBlock.sidecars.contains($0) })
         let advice = line(allowing: [origin], .administer, besides: blocks(of: .administer) + hosts).map {
             ". Or, to allow all administration from these hosts and no other, \($0.instruction)"
         }
@@ -49,6 +55,8 @@ extension AccessPolicy {
     private func line(
         allowing origins: [RequestOrigin], _ requestClass: RequestClass, besides allowed: [AddressBlock]
     ) -> AllowingLine? {
+        // That line would let every pod of the mesh administer.
+        if requestClass == .administer, origins.contains(where: \.isSidecar) { return nil }
         var blocks: [AddressBlock] = []
         func add(_ block: AddressBlock) {
             if blocks.count < AllowingLine.networkLimit, !blocks.contains(where: { $0.contains(block) }) {
@@ -61,6 +69,24 @@ extension AccessPolicy {
         return AllowingLine(
             key: "access.\(requestClass).networks", list: blocks.map(\.description),
             syntax: syntax[requestClass] ?? .yaml)
+    }
+}
+
+extension AccessRules {
+    /// What to set if the default refuses the brokers of a host's own network; nil if it does not.
+    ///
+    /// - Parameter addresses: those of the host's interfaces, in digits.
+    package func notice(forHostWith addresses: [String]) -> String? {
+        // Nearly every interface has a link-local address, and no broker uses it.
+        let ignored =
+            AddressBlock.loopback + AddressBlock.sidecars
+            + ["169.254.0.0/16", "fe80::/10"].compactMap { AddressBlock($0) }
+        let hosts = addresses.filter { host in !ignored.contains { $0.contains(host) } }
+        let hasPrivate = hosts.contains { host in Networks.private.blocks.contains { $0.contains(host) } }
+        guard register.hasDefaultNetworks, !hasPrivate, let first = hosts.first else { return nil }
+        return
+            "this host has the public address \(first) and no private one. By default only private addresses and the "
+            + "nodes' hosts may register, so list the brokers' networks in access.register.networks"
     }
 }
 

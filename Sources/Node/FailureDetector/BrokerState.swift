@@ -37,6 +37,8 @@ package enum ProbeStatus: String, Hashable, Sendable, CaseIterable {
     case accessControl
     /// It closes probe connections without an answer, so it is probed only when in doubt.
     case closesConnection
+    /// Its TLS rejects the node, with the node's certificate and without. It logs that, so it is tried only once a minute.
+    case rejectsCertificate
     /// Another broker has the same probe address, so an answer could come from either.
     case sharedAddress
     /// Probes are turned off, or its advertised address has no port.

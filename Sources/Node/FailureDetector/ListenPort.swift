@@ -24,6 +24,8 @@ struct ListenPort {
     private var newer: Connection?
     /// Whether the last connection that the other side closed had only just been dialled.
     private var wasShort = false
+    /// When the broker's TLS rejected the last connection that ended; `.never` if it did not.
+    private var rejectedAt = Instant.never
     private var lastSerial: UInt32 = 0
     /// `DetectorTimeouts.probeInterval` and `suspect` in nanoseconds, as the path of a heartbeat needs them.
     private let interval: Int64
@@ -44,6 +46,8 @@ struct ListenPort {
 
     /// The probes of all brokers are spread over so many moments of an interval, so that a node wakes 20 times a second.
     private static let slots: Int64 = 40
+    /// The nanoseconds between two tries of a port that rejects the node. The broker logs each rejection.
+    private static let rejectionPause: Int64 = 60_000_000_000
 
     init(of broker: BrokerID, timeouts: DetectorTimeouts) {
         self.broker = broker
@@ -51,7 +55,8 @@ struct ListenPort {
         lag = timeouts.suspect.wholeNanoseconds
     }
 
-    var isUsable: Bool { target != nil && !isShared }
+    var isUsable: Bool { target != nil && !isShared && rejectedAt == .never }
+    private var earliestDial: Instant { rejectedAt.advanced(byNanoseconds: Self.rejectionPause) }
     /// Whether a probe can be of use. It cannot at a port that has only ever closed its connections.
     var mayAnswer: Bool { isUsable && (!isSparing || workedAt != .never) }
 
@@ -63,12 +68,13 @@ struct ListenPort {
     /// Whether a heartbeat at this instant is a reason to try the port. Light heartbeats come every second, so it is not each.
     @inline(__always)
     func wantsRetry(at now: Instant) -> Bool {
-        retries && !isSparing && now >= max(answeredAt, probedAt).advanced(byNanoseconds: lag)
+        retries && !isSparing && now >= max(answeredAt, probedAt).advanced(byNanoseconds: lag) && now >= earliestDial
     }
 
     func status(lastSign: Instant) -> ProbeStatus {
         if target == nil { return .disabled }
         if isShared { return .sharedAddress }
+        if rejectedAt != .never { return .rejectsCertificate }
         if isSparing { return answeredAt == .never ? .closesConnection : .accessControl }
         return isReliable(lastSign: lastSign) ? .probed : .noAnswer
     }
@@ -92,8 +98,10 @@ struct ListenPort {
     // MARK: The target
 
     mutating func setTarget(_ new: ProbeTarget?, _ step: inout Step) {
-        // A port that closes probe connections gets another chance with each new registration connection.
-        guard new != target || status(lastSign: .never) == .closesConnection else { return }
+        // A port that closes or rejects probe connections gets another chance with each new registration connection.
+        guard new != target || [.closesConnection, .rejectsCertificate].contains(status(lastSign: .never)) else {
+            return
+        }
         target = new
         reset(&step)
     }
@@ -108,7 +116,7 @@ struct ListenPort {
 
     private mutating func reset(_ step: inout Step) {
         closeAll(&step)
-        (answeredAt, workedAt, probedAt, isSparing) = (.never, .never, .never, false)
+        (answeredAt, workedAt, probedAt, rejectedAt, isSparing) = (.never, .never, .never, .never, false)
         retries = isUsable && step.policy.isWatching
     }
 
@@ -130,7 +138,7 @@ struct ListenPort {
 
     /// Dials a new connection, and keeps the oldest open one beside it.
     mutating func dial(_ step: inout Step) {
-        guard let target, !isShared else { return }
+        guard let target, !isShared, step.now >= earliestDial else { return }
         if older?.isOpen == false { close(older.take(), &step) }
         if older == nil, newer?.isOpen == true { older = newer.take() }
         close(newer.take(), &step)
@@ -173,17 +181,19 @@ struct ListenPort {
         close(newer.take(), &step)
         answeredAt = max(answeredAt, sentAt)
         workedAt = answeredAt
-        isSparing = isAccessDenied
+        (isSparing, rejectedAt) = (isAccessDenied, .never)
         return sentAt
     }
 
     /// Returns what the end of a connection shows. A proxy accepts and then closes where the port behind it refuses, so a
     /// prompt close without an answer is a refusal.
-    mutating func ended(_ serial: UInt32, _ end: ProbeEnd, isReliable: Bool, _ step: Step) -> Doubt? {
+    mutating func ended(_ serial: UInt32, _ end: ProbeEnd, isReliable: Bool, _ step: inout Step) -> Doubt? {
         if newer?.id.serial == serial { swap(&older, &newer) }
         guard let connection = older, connection.id.serial == serial else { return nil }
         older = newer.take()
-        if end == .failed { return nil }
+        if end == .rejected { reset(&step) }
+        rejectedAt = end == .rejected ? step.now : .never
+        if end == .failed || end == .rejected { return nil }
         if end == .refused { return .refused }
         let isShort = step.now - connection.dialledAt < step.timeouts.doubt
         if isShort, !connection.hasAnswered {

@@ -268,7 +268,8 @@ final class ClientConnection: StreamHandler {
     private var origin: RequestOrigin {
         var origin = RequestOrigin(
             peer: stream.remoteAddress, forwarding: proxied.map { .proxied($0.address) } ?? .direct)
-        origin.isOwnHost = stream.localAddress?.host == origin.peer.host
+        origin.dialled = stream.localAddress
+        origin.isOwnHost = origin.dialled?.host == origin.peer.host
         if caller.view != .mainPort { origin.portClasses = node.core.views[Int(caller.view)].classes }
         if caller.view == .mainPort, viewPort != 0 { origin.portClasses = [] }
         origin.isClientsOnly = isClientsOnly

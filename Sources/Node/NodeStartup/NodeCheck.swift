@@ -130,6 +130,7 @@ extension NodeCheck {
         let gossips = node.gossipMode != .off
         let bind = node.bind ?? source.rocketMQ?.options.listen.host
         let own = [source.rocketMQ?.options.listen ?? node.listen] + (gossips ? [node.gossip] : [])
+        var addressNotice: String?
         self.init(
             source.file ?? "settings",
             files: Self.files(of: source.settings.cluster, gossips: gossips) + Self.files(of: source.rocketMQ),
@@ -137,11 +138,14 @@ extension NodeCheck {
             ports: own.map { Address(host: bind ?? $0.host, port: $0.port) } + (node.http.map { [$0] } ?? [])
         ) {
             if Self.isForReload, let file = source.rocketMQ?.file { try ConfigurationReload.check(file.path) }
-            let options = try ServeConfiguration(source).options
+            let configuration = try ServeConfiguration(source)
+            let options = configuration.options
+            addressNotice = configuration.addressNotice
             try source.rocketMQ?.controller?.checkPorts(of: options)
             return options
         }
         if let notice = LateName(of: source)?.notice { remarks.append(notice) }
+        if let addressNotice, Self.isHere(own[0]) { remarks.append(addressNotice) }
     }
 
     private static func files(of cluster: ClusterConfiguration, gossips: Bool) -> [NamedFile] {

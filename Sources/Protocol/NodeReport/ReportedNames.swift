@@ -142,5 +142,6 @@ package struct ProbeState: ReportedName {
     package static let sharedAddress = Self(rawValue: "sharedAddress")
     package static let accessControl = Self(rawValue: "accessControl")
     package static let closesConnection = Self(rawValue: "closesConnection")
+    package static let rejectsCertificate = Self(rawValue: "rejectsCertificate")
     package static let disabled = Self(rawValue: "disabled")
 }

@@ -26,9 +26,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case otherTimings, certificate, storage, forbiddenStore, unsavedKeyValues, unsavedHistory, oldNodeList, clock
     case noPeers, reloadFailed, settingDiffers, versionOnly
     // Notices.
-    case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, drained, wiped, sharedListedTopic,
-        unreadQueues,
-        missingTopic, staleQueues
+    case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, rejectedProbes
+    case drained, wiped, sharedListedTopic, unreadQueues, missingTopic, staleQueues
 
     var entry: Entry {
         switch self {
@@ -268,14 +267,16 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "the registrations of {subject}[ from {host}] are refused[ by {nodes*}][: {detail}]",
                     "[来自 {host} 的 ]{subject} 的注册被[ {nodes*} ]拒绝[：{detail}]"),
                 advice: Text(
-                    "if the broker belongs to this cluster, give it the TLS or the account that it lacks, or change the nodes' rule or limit and reload or restart them; otherwise stop it[. This setting allows it: {setting}]",
-                    "如果该 Broker 属于本集群，请为其配置所缺的 TLS 或账号，或修改各节点的规则或限制，然后重新加载或重启；否则请将其停止。[以下设置可允许其注册：{setting}]"),
+                    "if the broker belongs to this cluster, give it the TLS or the account that it lacks, or change the nodes' rule or limit and reload or restart them; otherwise stop it[. A pod needs its whole network, because its address changes. This setting allows it: {setting}]",
+                    "如果该 Broker 属于本集群，请为其配置所缺的 TLS 或账号，或修改各节点的规则或限制，然后重新加载或重启；否则请将其停止。[Pod 的地址会变化，因此需要允许其整个网段。以下设置可允许其注册：{setting}]"
+                ),
                 several: Text(
                     "the registrations of {count} brokers are refused[ by {nodes*}][, the first because {detail}]",
                     "{count} 个 Broker 的注册被[ {nodes*} ]拒绝[，第一个的原因：{detail}]"),
                 adviceForSeveral: Text(
-                    "if they belong to this cluster, give them the TLS or the account that they lack, or change the nodes' rule or limit and reload or restart the nodes; otherwise stop them[. This setting allows them: {setting}]",
-                    "如果它们属于本集群，请为其配置所缺的 TLS 或账号，或修改各节点的规则或限制，然后重新加载或重启；否则请将其停止。[以下设置可允许其注册：{setting}]"))
+                    "if they belong to this cluster, give them the TLS or the account that they lack, or change the nodes' rule or limit and reload or restart the nodes; otherwise stop them[. Pods need their whole network, because their addresses change. This setting allows them: {setting}]",
+                    "如果它们属于本集群，请为其配置所缺的 TLS 或账号，或修改各节点的规则或限制，然后重新加载或重启；否则请将其停止。[Pod 的地址会变化，因此需要允许其整个网段。以下设置可允许其注册：{setting}]"
+                ))
         case .refusedCluster:
             Entry(
                 kind: .refusedBroker, alert: "HearsayRegistrationsRefused",
@@ -908,6 +909,18 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 several: Text(
                     "{count} brokers have never answered a probe, so failures of their hosts are noticed late",
                     "{count} 个 Broker 从未响应探测，其主机故障要到心跳超时才会被发现"))
+        case .rejectedProbes:
+            Entry(
+                kind: .unprobedBroker, level: .notice, alert: "HearsayBrokersUnprobed",
+                sentence: Text(
+                    "{subject} rejects probes without a certificate that it trusts, so a failure of its host is noticed late",
+                    "{subject} 拒绝没有受信任证书的探测，其主机故障要到心跳超时才会被发现"),
+                advice: Text(
+                    "give the nodes a tls.certificate whose CA is in the brokers' tls.server.trustCertPath",
+                    "请为节点配置 tls.certificate，其 CA 须包含在 Broker 的 tls.server.trustCertPath 中。"),
+                several: Text(
+                    "{count} brokers reject probes without a certificate that they trust, so failures of their hosts are noticed late",
+                    "{count} 个 Broker 拒绝没有受信任证书的探测，其主机故障要到心跳超时才会被发现"))
         case .drained:
             Entry(
                 level: .notice,

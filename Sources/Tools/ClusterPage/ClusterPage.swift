@@ -74,8 +74,7 @@ package final class ClusterPage {
             guard let topic = named("topic", request, reply) else { return }
             let view = request.parameter("view")
             if view != nil, named("view", request, reply) == nil { return }
-            questions.route(
-                of: topic, inView: view, showsValues: ValueReaders.admits(request, from: reply.remoteAddress), reply)
+            questions.route(of: topic, inView: view, reply)
         case "clients":
             guard let topic = named("topic", request, reply) else { return }
             questions.clients(of: topic, matching: "", reply)
@@ -89,7 +88,6 @@ package final class ClusterPage {
             questions.brokerTopics(query, watch.model, reply)
         case "client-list":
             questions.clients(of: nil, matching: request.parameter("search") ?? "", reply)
-        case "key-values": keyValues(request, reply)
         case "history":
             guard let span = span(request, reply) else { return }
             questions.history(of: span, reply)
@@ -98,14 +96,6 @@ package final class ClusterPage {
             questions.events(of: span, reply)
         default: reply.send(PageAssets.parts[part] ?? .failure(.notFound, "the page has no such path"))
         }
-    }
-
-    private func keyValues(_ request: HTTPRequest, _ reply: HTTPReply) {
-        guard ValueReaders.admits(request, from: reply.remoteAddress) else {
-            return reply.send(
-                .failure(.forbidden, "key-values are shown only on this host; run hearsay admin kv export instead"))
-        }
-        questions.keyValues(matching: request.parameter("search") ?? "", reply)
     }
 
     /// Ends all streams.

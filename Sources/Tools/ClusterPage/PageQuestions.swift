@@ -1,10 +1,10 @@
 import Basics
 import ClusterView
 import HTTPServer
-import NameServerNode
 import NodeReport
 import Platform
 import Remoting
+import TerminalText
 
 /// Answers what a reader asks about one broker or topic. Whatever grows with the site goes through a `SharedReading`.
 final class PageQuestions {
@@ -31,9 +31,6 @@ final class PageQuestions {
     }
     private lazy var histories = SharedReading<HistoryKey, Answers>(platform: platform) {
         [unowned self] key, _, done in readHistory(key, done)
-    }
-    private lazy var keyValueLists = SharedReading<Bool, KeyValueListing>(platform: platform) {
-        [unowned self] _, _, done in readKeyValues(done)
     }
     /// It reads nothing, and only lets one explanation be computed at a time.
     private lazy var explanations = SharedReading<Bool, Void>(platform: platform) { _, _, done in done(()) }
@@ -139,7 +136,7 @@ final class PageQuestions {
     // MARK: Routes
 
     /// A topic's route as the clients of a view or of the main port get it, and what it lacks, from every node.
-    func route(of topic: String, inView view: String?, showsValues: Bool, _ reply: HTTPReply) {
+    func route(of topic: String, inView view: String?, _ reply: HTTPReply) {
         var explain = TopicState.request(topic)
         explain["view"] = view
         var lookup = RemotingCommand(inspectingRouteOf: topic)
@@ -150,7 +147,7 @@ final class PageQuestions {
                 json.member("topic", topic)
                 json.member("nodes", zip(nodes.nodes, results)) { json, one in
                     let (name, state) = (one.0.name, one.1[0].document(TopicState.self))
-                    Self.add(name, one.1[1], state, showsValues: showsValues, to: &json)
+                    Self.add(name, one.1[1], state, of: topic, to: &json)
                 }
             }
             reply.send(.json(body))
@@ -182,23 +179,6 @@ final class PageQuestions {
         }
         gather(nodes.nodes.indices, finish) {
             nodes.readCallers(of: topic, at: $0, withUnasked: false, while: goesOn, completion: $1)
-        }
-    }
-
-    // MARK: Key-values
-
-    func keyValues(matching search: String, _ reply: HTTPReply) {
-        keyValueLists.ask(true, reply) { [platform] listing, done in
-            platform.send(to: reply, done) { listing.json(matching: search) }
-        }
-    }
-
-    private func readKeyValues(_ done: @escaping (KeyValueListing) -> Void) {
-        // Neither the signature nor the TLS certificate of the page is used: the reader could send the same request.
-        let nodes = ClusterClient(platform: platform, nodes: site.nodes(), sign: nil)
-        nodes.askAll(RemotingCommand(request: RequestCode.getAllKVConfig)) { [platform] answers in
-            nodes.close()
-            platform.offload({ KeyValueListing(answers) }, completion: done)
         }
     }
 
@@ -260,14 +240,16 @@ final class PageQuestions {
     // MARK: Answers
 
     private static func add(
-        _ node: String, _ answer: CallResult, _ state: TopicState?,
-        showsValues: Bool, to json: inout JSONWriter
+        _ node: String, _ answer: CallResult, _ state: TopicState?, of topic: String, to json: inout JSONWriter
     ) {
         json.object { json in
             json.member("node", node)
             state?.encode(to: &json)
             if let route = answer.decoded(TopicRouteData.self) {
-                return add(showsValues ? route : ValueReaders.hidingValues(in: route), to: &json)
+                // `orderTopicConf` is the value of a key-value, and the HTTP port shows none.
+                let command = ShellCommand("hearsay admin kv get", ["ORDER_TOPIC_CONFIG", topic])
+                json.member("orderCommand", route.orderTopicConf == nil ? nil : "\(command)")
+                return add(route, to: &json)
             }
             if answer.body == nil { json.member("code", answer.code) }
             // The further lines of RocketMQ's remarks refer to its FAQ.
@@ -279,7 +261,6 @@ final class PageQuestions {
     private static func add(_ route: TopicRouteData, to json: inout JSONWriter) {
         let addresses = Dictionary(
             route.brokerDatas.map { ($0.brokerName, $0) }, uniquingKeysWith: { first, _ in first })
-        json.member("order", route.orderTopicConf)
         json.member("queues", route.queueDatas.sorted { $0.brokerName < $1.brokerName }) { json, queue in
             json.object { json in
                 json.member("broker", queue.brokerName)

@@ -37,7 +37,7 @@ package struct Dialer {
     ) {
         var first = request.harmlessAtAnyPort
         // A signature can be replayed, so one that is meant for TLS does not leave without it.
-        if secured == nil { sign?(&first) }
+        if secured == nil { sign?(&first) } else { first.announceTLS() }
         lookUp(address, timeout) { [first] isAnswered in
             guard isAnswered else { return done(.failure(.unknownHost)) }
             FirstContact(first, to: address, on: platform, timeout: timeout) { outcome in

@@ -22,8 +22,7 @@ package final class TLSGuard {
     ) {
         if safe.contains(address) { return done(nil) }
         var request = RemotingCommand(inspectingRouteOf: Examination.defaultTopic).harmlessAtAnyPort
-        // A node that enforces TLS then logs no refusal.
-        request.fields?.append(.init(name: "hearsayUsesTLS", value: "true"))
+        request.announceTLS()
         FirstContact(request, to: address, on: platform, timeout: timeout) { [self] outcome in
             switch outcome {
             case .failure(.hung), .failure(.replication): return done(.timeout)
@@ -35,4 +34,9 @@ package final class TLSGuard {
             done(nil)
         }
     }
+}
+
+extension RemotingCommand {
+    /// Marks a request without TLS that only precedes a handshake. A node that enforces TLS then logs no refusal.
+    mutating func announceTLS() { fields?.append(.init(name: "hearsayUsesTLS", value: "true")) }
 }

@@ -40,24 +40,26 @@ import Testing
     }
 
     @Test(arguments: [
-        ("look register write drain undrain set", ["127.0.0.1", "127.9.9.9", "::1"]),
+        ("look register write drain undrain set", ["127.0.0.1", "::1"]),
         (
             "look register write drain undrain",
-            ["10.0.0.2", "::ffff:10.0.0.2", "198.51.100.1", "198.51.100.2", "10.0.0.2 via 127.0.0.1"]
+            ["127.9.9.9", "10.0.0.2", "::ffff:10.0.0.2", "198.51.100.1", "198.51.100.2", "10.0.0.2 via 127.0.0.1"]
         ),
         (
             "look register write",
             [
                 "10.255.255.255", "172.16.0.0", "172.31.255.255", "192.168.1.1", "100.64.0.0", "100.127.255.255",
                 "169.254.1.1", "fc00::1", "fdff::1", "fe80::1%eth0", "::ffff:10.0.0.3", "10.0.0.3 via 127.0.0.1",
-                "127.0.0.1 via 10.0.0.3", "10.0.0.3 via 198.51.100.2",
+                "127.0.0.1 via 10.0.0.3", "10.0.0.3 via 198.51.100.2", "127.0.0.6", "10.0.0.2 via 127.0.0.6",
+                "240.0.0.1", "198.19.255.255",
             ]
         ),
         (
             "look",
             [
                 "9.255.255.255", "11.0.0.0", "172.15.255.255", "172.32.0.0", "100.63.255.255", "100.128.0.0",
-                "198.51.100.3", "2001:db8::1", "fec0::1", "::ffff:203.0.113.9", "203.0.113.9 via 127.0.0.1",
+                "198.20.0.0", "239.255.255.255", "198.51.100.3", "2001:db8::1", "fec0::1", "::ffff:203.0.113.9",
+                "203.0.113.9 via 127.0.0.1",
                 "10.0.0.2 via 203.0.113.9",
             ]
         ),
@@ -110,7 +112,36 @@ import Testing
         #expect(try remark(policy, request, from: "203.0.113.9") != nil)
     }
 
-    @Test(arguments: ["10.0.0.2", "10.0.0.3"]) func aFileWithoutAccountsAdmitsNoOtherHost(host: String) throws {
+    @Test(arguments: ["127.0.0.6", "::6"]) func aSidecarIsNoNodeAlthoughPeersGossipFromIt(host: String) throws {
+        var policy = policy()
+        policy.nodeHosts += [try #require(AddressBlock(host: host))]
+        #expect(try allowed(policy, host) == "look register write")
+        #expect(try remark(policy, Self.requests[3].request, from: host)?.contains("administer.networks") == false)
+    }
+
+    /// A rootless container gets every connection from its own address.
+    @Test func theHostsOwnAddressMatchesLoopbackOnlyInAList() throws {
+        var (own, command) = (origin("198.51.100.1"), origin("127.0.0.1"))
+        (own.isOwnHost, own.dialled, command.dialled) = (true, own.peer, own.peer)
+        #expect(!policy().admits(.administer, from: own) && policy().admits(.administer, from: command))
+        for listed in ["127.0.0.1/32", "198.51.100.0/24"] {
+            let policy = policy { $0.administer.networks = Self.networks(listed) }
+            #expect(policy.admits(.administer, from: own) && policy.admits(.administer, from: command))
+        }
+    }
+
+    @Test(arguments: [
+        (["127.0.0.1", "203.0.113.9", "fe80::1%eth0"], true), (["2001:db8::1", "::1"], true),
+        (["127.0.0.1", "::1"], false),
+        (["203.0.113.9", "172.17.0.1"], false), (["240.0.0.7"], false),
+    ])
+    func aHostWithOnlyPublicAddressesGetsANotice(addresses: [String], hasNotice: Bool) {
+        #expect((AccessRules().notice(forHostWith: addresses) != nil) == hasNotice)
+        #expect(AccessRules.open.notice(forHostWith: addresses) == nil)
+    }
+
+    @Test(arguments: ["10.0.0.2", "10.0.0.3", "127.0.0.6", "127.9.9.9", "198.51.100.1"])
+    func aFileWithoutAccountsAdmitsNoOtherHost(host: String) throws {
         #expect(try allowed(policy(accounts: Accounts()), host) == "look register")
     }
 
@@ -118,7 +149,8 @@ import Testing
         (
             AllowingLine.Syntax.yaml,
             #"access.register.networks: [127.0.0.0/8, "::1/128", 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, "#
-                + #"100.64.0.0/10, 169.254.0.0/16, "fc00::/7", "fe80::/10", 198.51.100.2/32, "2001:db8::9/128"]"#
+                + #"100.64.0.0/10, 169.254.0.0/16, 198.18.0.0/15, 240.0.0.0/4, "fc00::/7", "fe80::/10", "#
+                + #"198.51.100.2/32, "2001:db8::9/128"]"#
         ),
         (.properties, "fe80::/10,198.51.100.2/32,2001:db8::9/128"),
     ])

@@ -110,6 +110,28 @@ import Testing
         #expect(bench.dials == 2)
     }
 
+    @Test func aPortThatRejectsTheNodeIsTriedOnceAMinuteAndIsNoRefusal() {
+        let bench = Bench(.protect)
+        bench.answer()
+        bench.end(.closed)
+        bench.effects = []
+        bench.end(.rejected)
+        for _ in 0..<150 {
+            bench.wait(.seconds(1))
+            bench.heartbeat()
+            bench.end(.rejected)
+        }
+        #expect(bench.dials == 2 && bench.probe == .rejectsCertificate && bench.state == .alive)
+        let problems = bench.detector.portProblems(now: bench.now)
+        #expect(problems.silent == [] && problems.unprobed == [Bench.id])
+        let hasFailed = bench.detector.hasFailed(Bench.id)
+        #expect(!hasFailed)
+
+        bench.register(Bench.id, host: "10.0.0.1")
+        bench.answer()
+        #expect(bench.dials == 3 && bench.probe == .probed)
+    }
+
     @Test func aSharedAddressIsNeitherProbedNorEvidence() {
         let bench = Bench(.protect)
         bench.answer()

@@ -107,6 +107,7 @@ struct StoryBlame {
         case .unmappedBroker, .viewOutage: return [["view \(subject)"]]
         // Their advice is to wait, to look closer, or to complete an operator's own change.
         case .notReady, .awaitsMasters, .justStarted, .copiedBrokers, .routesDiffer, .missingTopic, .unprobedBroker,
+            .rejectedProbes,
             .drained, .wiped, .topic, .content, .permission, .keyValue, .drainDiffers, .versionOnly, .staleQueues:
             return []
         default: return nil

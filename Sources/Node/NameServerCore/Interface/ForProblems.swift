@@ -114,6 +114,11 @@ extension NameServer {
         return (silent.map { registry.identity(of: $0) }, unprobed.map { registry.identity(of: $0) })
     }
 
+    /// Whether every broker that has never answered a probe has rejected the node's TLS.
+    func rejectsAllUnanswered(now: Instant) -> Bool {
+        detector.portProblems(now: now).unprobed.allSatisfy { detector.report($0)?.probe == .rejectsCertificate }
+    }
+
     /// The brokers that are excluded from routes.
     package var excludedBrokers: [ReplicaIdentity] { registry.excludedBrokers }
 
@@ -121,9 +126,10 @@ extension NameServer {
     package func isRegistered(_ name: String, id: Int64) -> Bool { lastHeartbeat(of: name, id: id) != nil }
 
     /// The time of the last first-hand heartbeat of the broker with this name and id.
-    package func lastHeartbeat(of name: String, id: Int64) -> Instant? {
+    package func lastHeartbeat(of name: String, id: Int64, at address: String? = nil) -> Instant? {
         guard let group = name.withBytes({ registry.knownGroup(named: $0) }),
-            let slot = registry.tables.groups[group].slot(id), let live = registry.tables.live(of: slot, in: group)
+            let slot = registry.tables.groups[group].slot(id), let live = registry.tables.live(of: slot, in: group),
+            address == nil || registry.tables.identity(of: live).address == address
         else { return nil }
         return registry.tables.live[live].isCopy ? nil : registry.tables.live[live].times.lastHeard
     }

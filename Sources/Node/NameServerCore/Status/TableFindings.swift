@@ -58,7 +58,8 @@ extension NameServer {
         // One firewall usually hides all brokers, so they are one problem.
         if let first = unprobed.first {
             let count = unprobed.count > 1 ? "\(unprobed.count)" : nil
-            found.append(NodeFinding(Statement(.unprobedBroker, first.label, [.count: count])))
+            let problem: Problem = rejectsAllUnanswered(now: now) ? .rejectedProbes : .unprobedBroker
+            found.append(NodeFinding(Statement(problem, first.label, [.count: count])))
         }
         found += registry.events.lost.missed(at: wallTime).map {
             NodeFinding(.lostBroker, $0.replica, sinceMillis: max(0, wallTime.milliseconds - $0.at.milliseconds))

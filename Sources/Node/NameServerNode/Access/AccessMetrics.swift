@@ -1,5 +1,4 @@
 import AccessControl
-import ProblemCatalogue
 
 extension HTTPShell {
     /// What was refused and what was written down.
@@ -16,13 +15,10 @@ extension HTTPShell {
         }
         text.family(
             "hearsay_refused_broker", .gauge,
-            "1 for a broker of this cluster that an access rule or the TLS mode refuses, with the line of configuration that allows it. At most 10 brokers."
+            "1 for a broker of this cluster that an access rule or the TLS mode refuses. The reason is address, cluster or credentials (an account, TLS or a view). At most 10 brokers."
         )
-        for (statement, _) in node.refusedBrokers.findings.prefix(Self.namedBrokerLimit) {
-            func value(_ name: Statement.Parameter) -> String { statement.values[name] ?? "" }
-            text.sample(
-                1,
-                ["broker": value(.subject), "host": value(.host), "reason": value(.detail), "setting": value(.setting)])
+        for refused in node.refusedBrokers.alarms.prefix(Self.namedBrokerLimit) {
+            text.sample(1, ["broker": refused.broker, "host": refused.host, "reason": refused.reason])
         }
         text.single("hearsay_accounts", .gauge, access.policy.accounts?.count ?? 0, "Accounts that can sign requests.")
         text.family(

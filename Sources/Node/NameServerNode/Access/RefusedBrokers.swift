@@ -2,6 +2,7 @@ import AccessControl
 import Basics
 import GossipCore
 import NameServerCore
+import NodeReport
 import Platform
 import ProblemCatalogue
 import Remoting
@@ -9,8 +10,8 @@ import Serving
 
 /// The brokers that the access rules or the TLS mode keep out, and which of them belong to the cluster.
 ///
-/// Anybody can try to register, so a refusal alone is no problem. It is reported if the cluster is known to have that broker,
-/// or if the node has no other. `ServingState` gets the refused brokers that a peer has. Those of a RocketMQ cluster that
+/// Anybody can try to register, so a refusal alone is only a notice. It is an alarm if the cluster is known to have that broker,
+/// or if the node has no other, unless another broker with its name and id is accepted. `ServingState` gets the refused brokers that a peer has. Those of a RocketMQ cluster that
 /// is not listed are kept out on purpose, so it gets them only if the list allows no broker at all, which shows a wrong name.
 final class RefusedBrokers {
     /// Why a registration was refused.
@@ -20,6 +21,15 @@ final class RefusedBrokers {
         case cluster
         /// An account, a view or TLS, in words.
         case other(String)
+
+        /// For metrics, which everybody may read, and so must not have the rules.
+        var keyword: String {
+            switch self {
+            case .address: "address"
+            case .cluster: "cluster"
+            case .other: "credentials"
+            }
+        }
     }
 
     private struct Refusal {
@@ -42,7 +52,7 @@ final class RefusedBrokers {
 
     private unowned let node: NameServerNode
     private var refusals: [ReplicaIdentity: Refusal] = [:]
-    /// The peers' brokers that have not tried yet and will probably be refused, each with its likely source.
+    /// The peers' brokers that have not tried yet and will probably be refused, each with the target of its probes.
     private var foreseen: [ReplicaIdentity: ProbeEndpoint] = [:]
     /// The hosts whose client certificates were refused since the last `tick`, with the reason.
     private var failedHandshakes: [String: String] = [:]
@@ -72,21 +82,24 @@ final class RefusedBrokers {
 
     private func add(_ broker: ReplicaIdentity, from host: String, _ cause: Cause) {
         let (now, old) = (node.platform.now, refusals[broker])
-        guard !hasAcceptedHolder(broker) else { return }
-        let isKnown = old?.isKnown == true || isKnown(broker)
+        guard !hasAcceptedHolder(broker, at: broker.address) else { return }
+        let isKnown = !hasAcceptedHolder(broker) && (old?.isKnown == true || isKnown(broker))
         if old == nil, refusals.count >= Self.limit {
             guard isKnown, let stranger = refusals.first(where: { !$0.value.isKnown })?.key else { return }
             refusals[stranger] = nil
         }
         refusals[broker] = Refusal(cause: cause, host: host, first: old?.first ?? now, last: now, isKnown: isKnown)
         // A flood from strangers must not cost a review each. `tick` follows within a second.
-        if old == nil, isAtPeer(broker) { review() }
+        if old == nil, isKnown, isAtPeer(broker) { review() }
     }
 
     func take(_ event: TableEvent) {
         guard let broker = event.broker else { return }
         if event.kind == .learned, isEarly, let learned = node.core.learned(broker), learned.silentSince == nil {
-            if foresee(broker, from: learned.probeTarget) { review() }
+            guard foreseen[broker] == nil, let target = learned.probeTarget, wouldRefuse(target) else { return }
+            // A broker registers only every 30 s, and a node with a handover would be ready long before it has refused one.
+            foreseen[broker] = target
+            review()
         } else if event.kind == .registered, refusals[broker] != nil || foreseen[broker] != nil {
             review()
         }
@@ -94,7 +107,6 @@ final class RefusedBrokers {
 
     /// The listed nodes have named their brokers.
     func peersAnswered() {
-        for broker in node.serving.listed.brokers where isEarly { _ = foresee(broker, from: nil) }
         if !refusals.isEmpty || !foreseen.isEmpty { review() }
     }
 
@@ -119,7 +131,9 @@ final class RefusedBrokers {
         let probed = node.probeTargets.hosts.map { (node.core.identity(of: $0), $1) }
         let listed = node.serving.listed.brokers.map { ($0, Address($0.address)?.host ?? "") }
         for (broker, host) in probed + listed {
-            if let reason = failedHandshakes[host] { add(broker, from: host, .other(reason)) }
+            if let reason = failedHandshakes[host], !hasAcceptedHolder(broker) {
+                add(broker, from: host, .other(reason))
+            }
         }
         failedHandshakes = [:]
     }
@@ -128,17 +142,11 @@ final class RefusedBrokers {
 
     private var isEarly: Bool { node.inspectTables { $0.serving.isEarly(now: node.platform.now) } }
 
-    /// A broker registers only every 30 s, and a node with a handover would be ready long before it has refused one.
-    private func foresee(_ broker: ReplicaIdentity, from source: ProbeEndpoint?) -> Bool {
-        let advertised = Address(broker.address).flatMap { $0.isNumeric ? ProbeEndpoint($0, isSecure: true) : nil }
-        guard foreseen[broker] == nil, let source = source ?? advertised, wouldRefuse(source) else { return false }
-        foreseen[broker] = source
-        return true
-    }
-
-    private func wouldRefuse(_ source: ProbeEndpoint) -> Bool {
-        !node.access.policy.admits(.register, from: RequestOrigin(peer: source.address))
-            || !source.isSecure && node.tls?.options.mode == .enforcing
+    /// A broker is probed at the address that it registers from, unless `probes.advertisedNetworks` has the one that it advertises.
+    private func wouldRefuse(_ target: ProbeEndpoint) -> Bool {
+        let isSource = !node.options.probes.isInAdvertisedNetworks(target.address)
+        return isSource && !node.access.policy.admits(.register, from: RequestOrigin(peer: target.address))
+            || !target.isSecure && node.tls?.options.mode == .enforcing
     }
 
     private func review() {
@@ -146,9 +154,11 @@ final class RefusedBrokers {
         refusals = refusals.filter { broker, refusal in
             if case .address(let origin) = refusal.cause, policy.admits(.register, from: origin) { return false }
             if case .cluster = refusal.cause, policy.rules.admits(cluster: broker.cluster) { return false }
-            return now - refusal.last < Self.memory && !hasAcceptedHolder(broker)
+            return now - refusal.last < Self.memory && !hasAcceptedHolder(broker, at: broker.address)
         }
-        for (broker, refusal) in refusals where !refusal.isKnown { refusals[broker]?.isKnown = isKnown(broker) }
+        for (broker, refusal) in refusals {
+            refusals[broker]?.isKnown = !hasAcceptedHolder(broker) && (refusal.isKnown || isKnown(broker))
+        }
         foreseen = foreseen.filter { isEarly && wouldRefuse($1) && !hasAcceptedHolder($0) }
         let isListWrong = policy.rules.clusters != nil && allowsNoKnownBroker
         func slots(_ brokers: some Sequence<ReplicaIdentity>) -> Set<String> {
@@ -156,7 +166,8 @@ final class RefusedBrokers {
                 brokers.filter { (isListWrong || policy.rules.admits(cluster: $0.cluster)) && isAtPeer($0) }.map(\.slot)
             )
         }
-        node.serving.handle(.refusals(seen: slots(refusals.keys), foreseen: slots(foreseen.keys)))
+        node.serving.handle(
+            .refusals(seen: slots(refusals.filter(\.value.isKnown).keys), foreseen: slots(foreseen.keys)))
     }
 
     /// Whether this node has no broker, and the listed nodes have only brokers of RocketMQ clusters that may not register here.
@@ -166,9 +177,9 @@ final class RefusedBrokers {
             && !clusters.contains(where: node.access.policy.rules.admits(cluster:))
     }
 
-    /// Whether the current rules accept the heartbeats of a broker with this name and id.
-    private func hasAcceptedHolder(_ broker: ReplicaIdentity) -> Bool {
-        guard let last = node.core.lastHeartbeat(of: broker.name, id: broker.id) else { return false }
+    /// Whether the current rules accept the heartbeats of a broker with this name and id, and with this address if one is given.
+    private func hasAcceptedHolder(_ broker: ReplicaIdentity, at address: String? = nil) -> Bool {
+        guard let last = node.core.lastHeartbeat(of: broker.name, id: broker.id, at: address) else { return false }
         return last >= rulesChangedAt ?? last && node.platform.now - last < Self.memory
     }
 
@@ -186,43 +197,67 @@ final class RefusedBrokers {
 
     // MARK: Reports
 
-    private var reported: [(key: ReplicaIdentity, value: Refusal)] {
+    private typealias Entry = (key: ReplicaIdentity, value: Refusal)
+
+    private func entries(areAlarms: Bool) -> [Entry] {
+        if refusals.isEmpty { return [] }
         let hasNoBroker = node.core.content == .empty
-        return refusals.filter { $0.value.isKnown || hasNoBroker }.sorted {
+        return refusals.filter { ($0.value.isKnown || hasNoBroker) == areAlarms }.sorted {
             ($0.key.slot, $0.key.address, $0.key.cluster) < ($1.key.slot, $1.key.address, $1.key.cluster)
         }
     }
 
-    /// The line of configuration that allows all brokers that are refused for their address, or else the first refused cluster.
+    /// The line of configuration that allows all alarms that are refused for their address, or else the first refused cluster.
     var allowingLine: String? {
-        let cluster = reported.first { if case .cluster = $0.value.cause { true } else { false } }?.key.cluster
-        return networksLine ?? cluster.flatMap { node.access.policy.line(allowing: $0)?.text }
+        let alarms = entries(areAlarms: true)
+        let cluster = alarms.first { if case .cluster = $0.value.cause { true } else { false } }?.key.cluster
+        return networksLine(allowing: alarms) ?? cluster.flatMap { node.access.policy.line(allowing: $0)?.text }
     }
 
-    private var networksLine: String? {
-        let origins = reported.compactMap { if case .address(let origin) = $0.value.cause { origin } else { nil } }
-        return node.access.policy.line(allowing: origins, .register)?.text
+    private func networksLine(allowing entries: [Entry]) -> String? {
+        let origins = entries.compactMap { if case .address(let origin) = $0.value.cause { origin } else { nil } }
+        return origins.isEmpty ? nil : node.access.policy.line(allowing: origins, .register)?.text
     }
 
-    /// One finding for each name and id.
-    var findings: [(statement: Statement, since: Duration?)] {
-        guard !refusals.isEmpty else { return [] }
-        let line = networksLine
+    /// One alarm for each name and id.
+    var alarms: [(broker: String, host: String, reason: String)] {
         var slots: Set<String> = []
-        return reported.filter { slots.insert($0.key.slot).inserted }.map { broker, refusal in
-            var statement = Statement(.refusedBroker, broker.slot, [.host: refusal.host])
-            switch refusal.cause {
-            case .address(let origin):
-                statement.values[.detail] = node.access.policy.reason(.register, origin)
-                statement.values[.setting] = line
-            case .cluster:
-                statement.problem = .refusedCluster
-                statement.values[.detail] = node.access.policy.reason(cluster: broker.cluster)
-                statement.values[.setting] = node.access.policy.line(allowing: broker.cluster)?.text
-            case .other(let reason): statement.values[.detail] = reason
-            }
-            return (statement, node.platform.now - refusal.first)
+        return entries(areAlarms: true).filter { slots.insert($0.key.slot).inserted }.map {
+            ($0.key.slot, $0.value.host, $0.value.cause.keyword)
         }
+    }
+
+    /// One finding for each name and id, the alarms first.
+    var findings: [NodeFinding] {
+        var slots: Set<String> = []
+        return [true, false].flatMap { areAlarms in
+            let entries = entries(areAlarms: areAlarms)
+            // Nobody should paste a line that allows several strangers at once.
+            let line = areAlarms || entries.count == 1 ? networksLine(allowing: entries) : nil
+            return entries.filter { slots.insert($0.key.slot).inserted }.map { entry in
+                let since = node.platform.now - entry.value.first
+                var finding = NodeFinding(
+                    statement(of: entry, networksLine: line), sinceMillis: since.wholeMilliseconds)
+                if !areAlarms { finding.reducedLevel = .notice }
+                return finding
+            }
+        }
+    }
+
+    private func statement(of entry: Entry, networksLine: String?) -> Statement {
+        let (broker, policy) = (entry.key, node.access.policy)
+        var statement = Statement(.refusedBroker, broker.slot, [.host: entry.value.host, .address: broker.address])
+        switch entry.value.cause {
+        case .address(let origin):
+            statement.values[.detail] = policy.reason(.register, origin)
+            statement.values[.setting] = networksLine
+        case .cluster:
+            statement.problem = .refusedCluster
+            statement.values[.detail] = policy.reason(cluster: broker.cluster)
+            statement.values[.setting] = policy.line(allowing: broker.cluster)?.text
+        case .other(let reason): statement.values[.detail] = reason
+        }
+        return statement
     }
 }
 

@@ -14,7 +14,7 @@ extension HTTPShell {
     private static let topicPage = (usual: 1_000, most: 10_000)
 
     /// The answer to anything below `/api`, the event stream left out.
-    func answer(api request: HTTPRequest, from reader: Address?) -> HTTPResponse {
+    func answer(api request: HTTPRequest) -> HTTPResponse {
         let now = node.platform.now
         switch (request.path[1], request.path.count) {
         case ("status", 2):
@@ -37,7 +37,7 @@ extension HTTPShell {
             else { return badNumber("limit") }
             let (prefix, after) = (request.parameter("prefix") ?? "", request.parameter("after"))
             return .object { node.core.encodeTopics(prefix: prefix, after: after, limit: limit, to: &$0) }
-        case ("topics", 3): return route(of: request.path[2], showsValues: ValueReaders.admits(request, from: reader))
+        case ("topics", 3): return route(of: request.path[2])
         case ("gossip", 2):
             guard let gossip = node.gossip else {
                 return failure(.notFound, "gossip is off on this node (gossip.mode)")
@@ -67,17 +67,18 @@ extension HTTPShell {
         }
     }
 
-    private func route(of topic: String, showsValues: Bool) -> HTTPResponse {
+    /// `orderTopicConf` is the value of a key-value. Those can be secrets, and this port has no authentication.
+    private func route(of topic: String) -> HTTPResponse {
         let now = node.platform.now
         var output = ByteWriter()
         switch node.inspectTables({ $0.encodeRoute(of: topic, now: now, into: &output) }) {
         case .route:
-            if showsValues || !node.settings.orderMessageEnable { return .json(.ok, output) }
-            guard let route = try? TopicRouteData.decode(output.bytes) else {
-                return failure(.serviceUnavailable, "this route is shown only on this host")
+            if !node.settings.orderMessageEnable { return .json(.ok, output) }
+            guard var route = try? TopicRouteData.decode(output.bytes) else {
+                return failure(.serviceUnavailable, "this route cannot be shown here; run hearsay route")
             }
-            return HTTPResponse(
-                contentType: "application/json", body: ValueReaders.hidingValues(in: route).encoded(.standard))
+            if route.orderTopicConf != nil { route.orderTopicConf = "***" }
+            return HTTPResponse(contentType: "application/json", body: route.encoded(.standard))
         case .missing:
             return failure(.notFound, "no route for the topic \(topic); clients get TOPIC_NOT_EXIST")
         case .notReady:

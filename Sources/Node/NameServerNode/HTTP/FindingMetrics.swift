@@ -10,11 +10,11 @@ extension HTTPShell {
     /// The number of series of `hearsay_finding`. Clients choose some of the names, and each series costs memory in Prometheus.
     private static let findingLimit = 100
 
-    func appendFindings(_ text: inout MetricsText) {
+    func appendFindings(_ text: inout MetricsText, namesTopics: Bool) {
         let findings = node.findings.all()
         Self.appendCounts(of: findings, &text)
         Self.appendBrokerProblems(of: findings, &text)
-        Self.appendEach(of: findings, &text)
+        Self.appendEach(of: namesTopics ? findings : findings.map(\.withoutTopicNames), &text)
     }
 
     private static func appendCounts(of findings: [NodeFinding], _ text: inout MetricsText) {
@@ -70,7 +70,7 @@ extension HTTPShell {
         let (shown, omitted) = series(of: findings)
         text.family(
             "hearsay_finding", .gauge,
-            "1 for each open finding of this node, and for each topic that it names. A label is empty if it does not apply. At most 100 series, the gravest first."
+            "1 for each open finding of this node, and for each topic that it names. A label is empty if it does not apply, and so is a topic's name for a reader outside access.lookup.networks. At most 100 series, the gravest first."
         )
         for one in shown {
             text.sample(
@@ -113,5 +113,15 @@ extension HTTPShell {
             }
         }
         return (shown, omitted)
+    }
+}
+
+extension NodeFinding {
+    /// It keeps the number of its topics, so the alerts that count them still fire.
+    fileprivate var withoutTopicNames: NodeFinding {
+        var finding = self
+        (finding.topicCount, finding.topics) = (max(topicCount, topics.count), [])
+        if noun == "topic" || problem == .unreadQueues { finding.head.values[.subject] = nil }
+        return finding
     }
 }

@@ -24,11 +24,18 @@ extension HTTPShell {
         }
         return nil
     }
+
+    /// Whether the reader's address may look up routes, and so may learn the names of topics.
+    func isFromLookupNetworks(_ request: HTTPRequest, _ reply: HTTPReply) -> Bool {
+        request.origins(peer: reply.remoteAddress, local: reply.localAddress).allSatisfy {
+            node.access.policy.admits(.lookup, from: $0)
+        }
+    }
 }
 
 extension HTTPRequest {
     /// Whether a header field shows that a proxy forwards the request of another host.
-    var hasProxyField: Bool {
+    private var hasProxyField: Bool {
         ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"].contains {
             field($0) != nil
         }
@@ -39,7 +46,7 @@ extension HTTPRequest {
     fileprivate func origins(peer: Address?, local: Address?) -> [RequestOrigin] {
         var origin = RequestOrigin(peer: peer ?? Address(host: "an unknown address", port: 0))
         origin.isOwnHost = peer != nil && peer?.host == local?.host
-        // nginx uses HTTP/1.0 by default, and then adds no field.
+        // Before 1.29.7, nginx uses HTTP/1.0 by default, and then adds no field.
         guard hasProxyField || isVersion10 && (origin.isOwnHost || origin.peer.isLoopback) else { return [origin] }
         let named = ["x-forwarded-for", "x-real-ip"].compactMap(field).map { list -> Address? in
             let last = String(list.split { $0 == "," || $0 == " " }.last ?? "")

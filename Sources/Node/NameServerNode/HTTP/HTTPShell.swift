@@ -110,13 +110,13 @@ final class HTTPShell: HTTPHandler {
         case (nil, _), ("page", _): page?.respond(to: request, reply) ?? reply.send(.notFound)
         case ("livez", 1), ("healthz", 1): reply.send(HTTPResponse(.ok, text: "ok"))
         case ("readyz", 1): reply.send(readiness())
-        case ("metrics", 1): sendMetrics(reply)
+        case ("metrics", 1): sendMetrics(reply, namesTopics: isFromLookupNetworks(request, reply))
         case ("favicon.ico", 1): reply.send(HTTPResponse(.noContent, contentType: "", body: []))
         case ("rocketmq", 2) where request.path[1] == "nsaddr" || request.path[1].hasPrefix("nsaddr-"):
             reply.send(addressList(askedAt: reply.localAddress))
         case ("api", 2) where request.path[1] == "stream": feed.open(request, reply)
         case ("api", 2) where request.path[1] == "brokers" && request.parameter("name") == nil: sendBrokers(reply)
-        case ("api", 2...): reply.send(answer(api: request, from: reply.remoteAddress))
+        case ("api", 2...): reply.send(answer(api: request))
         default: reply.send(.notFound)
         }
     }
@@ -126,9 +126,9 @@ final class HTTPShell: HTTPHandler {
         return .object(report.isReady ? .ok : .serviceUnavailable) { report.encode(to: &$0) }
     }
 
-    private func sendMetrics(_ reply: HTTPReply) {
+    private func sendMetrics(_ reply: HTTPReply, namesTopics: Bool) {
         var text = MetricsText()
-        appendMetrics(to: &text)
+        appendMetrics(to: &text, namesTopics: namesTopics)
         guard options.hasBrokerMetrics else {
             return reply.send(HTTPResponse(contentType: MetricsText.contentType, body: text.output.array()))
         }

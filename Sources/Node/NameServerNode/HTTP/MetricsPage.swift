@@ -13,12 +13,12 @@ import Remoting
 
 extension HTTPShell {
     /// Everything but the series of each broker.
-    func appendMetrics(to text: inout MetricsText) {
+    func appendMetrics(to text: inout MetricsText, namesTopics: Bool) {
         appendNode(&text)
         appendRequests(&text)
         appendLatency(&text)
         appendTables(&text)
-        appendFindings(&text)
+        appendFindings(&text, namesTopics: namesTopics)
         appendConnections(&text)
         appendAccess(&text)
         if let gossip = node.gossip {

@@ -82,11 +82,13 @@ final class NodeFindings {
     func all(mayLag: Bool = false) -> [NodeFinding] { list.update(at: node, own: own, mayLag: mayLag) }
 
     /// The findings that follow from no member of the node's status. Add a new one here.
-    var own: [NodeFinding] { current.map { NodeFinding($0, sinceMillis: $1?.wholeMilliseconds) } }
+    var own: [NodeFinding] {
+        node.refusedBrokers.findings + current.map { NodeFinding($0, sinceMillis: $1?.wholeMilliseconds) }
+    }
 
     private var current: [(statement: Statement, since: Duration?)] {
         let now = node.platform.now
-        var found = node.refusedBrokers.findings
+        var found: [(statement: Statement, since: Duration?)] = []
         // A broker that is refused only once has not kept trying.
         for (list, persistence) in [(refusals, Duration.zero), (refusedClients, Self.clientPersistence)] {
             for (_, refusal) in list.sorted(by: { $0.key < $1.key })

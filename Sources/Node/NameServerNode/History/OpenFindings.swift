@@ -29,6 +29,11 @@ struct OpenFindings {
         let (now, wallTime) = (node.platform.now, node.platform.wallTime)
         var found = Self.ofGossip(at: node) + ReadinessReport(node).problems.map { NodeFinding($0.statement) } + own
         found += node.inspectTables { $0.findings(now: now, wallTime: wallTime) } + ofRoutes(at: node, mayLag: mayLag)
+        // A refused broker is not silent, and not lost.
+        let refused = Set(own.filter { $0.problem.kind == .refusedBroker && $0.level != .notice }.map(\.subject))
+        found.removeAll {
+            [.silentAtNode, .noHeartbeats, .lostBroker].contains($0.problem) && refused.contains($0.subject)
+        }
         let known = exchange(&starts, with: [:])
         for (index, finding) in found.enumerated() {
             if finding.cluster == nil, let group = finding.broker {
@@ -73,7 +78,7 @@ extension HistoryEntry.Topic {
     /// What distinguishes a finding from the others of its kind.
     init(_ finding: NodeFinding, at node: String) {
         self.init(cause: finding.problem.kind.rawValue, broker: finding.broker ?? "", id: finding.id)
-        let isBroker = finding.id != nil || finding.subject == finding.broker || finding.problem == .unprobedBroker
+        let isBroker = finding.id != nil || finding.subject == finding.broker || finding.problem.kind == .unprobedBroker
         if finding.problem == .noLink {
             subject = finding.head.values[.nodes] ?? ""
         } else if !isBroker, finding.subject != node || finding.noun != nil {

@@ -51,8 +51,12 @@ struct ProblemWatch {
     /// The events for what has changed since the last call.
     mutating func changes(at node: NameServerNode) -> [HistoryEntry] {
         let now = node.platform.now
-        let current = node.findings.all(mayLag: true).filter { NodeProblem.isRecorded($0.problem) }.map {
+        let all = node.findings.all(mayLag: true).filter { NodeProblem.isRecorded($0.problem) }.map {
             (topic: HistoryEntry.Topic($0, at: node.name), finding: $0)
+        }
+        // Anybody can be refused, so a stranger begins no entry. A refusal that was an alarm stays open while it lasts.
+        let current = all.filter {
+            $0.topic.problem != .refusedBroker || $0.finding.level != .notice || open[$0.topic] != nil
         }
         var changes = settingChanges(at: node)
         defer { leftByMaster = [] }

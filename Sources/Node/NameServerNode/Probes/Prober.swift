@@ -17,6 +17,8 @@ final class Prober {
     /// Outlives it.
     private unowned let node: NameServerNode
     private var connections: [ProbeID: ProbeConnection] = [:]
+    /// The brokers that get the node's certificate first. RocketMQ's default rejects one that it does not know, so the others do not.
+    private var shownCertificate: Set<BrokerID> = []
     private var isStopped = false
     /// Reused for every response, so that reading one allocates nothing.
     fileprivate var header = CommandHeader()
@@ -38,13 +40,15 @@ final class Prober {
         }
     }
 
-    private func dial(_ id: ProbeID, _ target: ProbeTarget) {
-        let context = target.isSecure ? node.tls?.contextForProbe() : nil
+    /// - Parameter isSecondTry: whether the broker has just rejected the other way.
+    private func dial(_ id: ProbeID, _ target: ProbeTarget, isSecondTry: Bool = false) {
+        let showsCertificate = shownCertificate.contains(id.broker)
+        let context = target.isSecure ? node.tls?.clientContext(showsCertificate: showsCertificate) : nil
         guard !isStopped, connections.count < node.options.probes.connectionLimit, context != nil || !target.isSecure
         else {
             return node.detect(.broker(id.broker, .probeEnded(serial: id.serial, .failed)))
         }
-        let connection = ProbeConnection(id, prober: self)
+        let connection = ProbeConnection(id, to: target, showsCertificate, isSecondTry: isSecondTry, prober: self)
         let timeout = node.core.detector.timeouts.dial
         connections[id] = connection
         connection.stream =
@@ -54,6 +58,21 @@ final class Prober {
             } else {
                 node.platform.connect(to: target.address, timeout: timeout, options: .init(), handler: connection)
             }
+    }
+
+    /// Dials the other way at once. The detector learns only that both ways have failed.
+    fileprivate func rejected(_ connection: ProbeConnection) {
+        let id = connection.id
+        guard !connection.isSecondTry, node.tls?.options.files != nil else {
+            return report(.probeEnded(serial: id.serial, .rejected), on: id)
+        }
+        connections[id] = nil
+        if connection.showsCertificate {
+            shownCertificate.remove(id.broker)
+        } else {
+            shownCertificate.insert(id.broker)
+        }
+        node.advance { dial(id, connection.target, isSecondTry: true) }
     }
 
     fileprivate func report(_ event: BrokerEvent, on id: ProbeID) {
@@ -69,11 +88,16 @@ private final class ProbeConnection: StreamHandler {
     private static let accessDenied = "org.apache.rocketmq.acl.common.AclException"
 
     var stream: (any ByteStream)?
-    private let id: ProbeID
+    let id: ProbeID
+    let target: ProbeTarget
+    let showsCertificate: Bool, isSecondTry: Bool
     /// Nil once the detector has given the connection up.
     private weak var prober: Prober?
 
-    init(_ id: ProbeID, prober: Prober) { (self.id, self.prober) = (id, prober) }
+    init(_ id: ProbeID, to target: ProbeTarget, _ showsCertificate: Bool, isSecondTry: Bool, prober: Prober) {
+        (self.id, self.target, self.prober) = (id, target, prober)
+        (self.showsCertificate, self.isSecondTry) = (showsCertificate, isSecondTry)
+    }
 
     func send() { Prober.request.withUnsafeBytes { stream?.write($0) } }
 
@@ -108,7 +132,11 @@ private final class ProbeConnection: StreamHandler {
 
     func streamClosed(_ stream: any ByteStream, reason: CloseReason) {
         self.stream = nil
-        prober?.report(.probeEnded(serial: id.serial, end(by: reason)), on: id)
+        if case .secure(.certificateRefused) = reason {
+            prober?.rejected(self)
+        } else {
+            prober?.report(.probeEnded(serial: id.serial, end(by: reason)), on: id)
+        }
     }
 
     private func end(by reason: CloseReason) -> ProbeEnd {

@@ -16,7 +16,7 @@ final class NodeDialler: ForwardingPlatform {
         -> any ByteStream
     {
         var platform = base
-        if let tls = node.tls, tls.options.mode == .enforcing, let context = tls.contextForProbe() {
+        if let tls = node.tls, tls.options.mode == .enforcing, let context = tls.clientContext(showsCertificate: true) {
             platform = SecuredPlatform(base, client: context)
         }
         return platform.connect(to: address, timeout: timeout, options: options, handler: handler)

@@ -11,7 +11,8 @@ final class RemotingTLS {
     private let log: NodeLog
     /// What a new connection is secured with; nil while there is no certificate.
     private var context: TLSContext?
-    private var probeContext: TLSContext?
+    /// For outgoing connections, by whether they show the certificate.
+    private var clientContexts: [Bool: TLSContext] = [:]
     /// Whether the node uses a certificate for testing, and has had no TLS client yet.
     private var awaitsFirstClient = false
     private var watch: CertificateWatch?
@@ -36,7 +37,7 @@ final class RemotingTLS {
         watch = CertificateWatch(paths, used: contents, platform: platform, log: log) {
             [weak self] (new) throws(SecureTransportError) in
             self?.context = try Self.load(new, options)
-            self?.probeContext = nil
+            self?.clientContexts = [:]
         }
     }
 
@@ -77,13 +78,14 @@ final class RemotingTLS {
         return context
     }
 
-    /// What brokers that registered over TLS are probed with; nil if OpenSSL cannot make it. It accepts any certificate, because
-    /// a probe carries no secret, and shows the node's own to brokers that ask for one. Requests to other nodes use it too, and are
-    /// signed only if this node's certificate file or authority verifies them.
-    func contextForProbe() -> TLSContext? {
-        if let probeContext { return probeContext }
+    /// What probes and requests to other nodes are secured with; nil if OpenSSL cannot make it. It accepts any certificate, because
+    /// a probe carries no secret. Requests to other nodes are signed only if this node's certificate file or authority verifies them.
+    ///
+    /// - Parameter showsCertificate: whether a server that asks for a certificate gets the node's.
+    func clientContext(showsCertificate: Bool) -> TLSContext? {
+        if let context = clientContexts[showsCertificate] { return context }
         var credentials = ClientCredentials()
-        if let files = options.files,
+        if showsCertificate, let files = options.files,
             let certificate = try? CredentialFile(reading: files.certificate, from: platform.files),
             let privateKey = try? CredentialFile(reading: files.privateKey, from: platform.files)
         {
@@ -94,8 +96,8 @@ final class RemotingTLS {
             }
             credentials.acceptsUnverified = true
         }
-        probeContext = try? TLSContext(client: credentials)
-        return probeContext
+        clientContexts[showsCertificate] = try? TLSContext(client: credentials)
+        return clientContexts[showsCertificate]
     }
 
     /// With a certificate that proves nothing; those of clients are judged all the same.

@@ -64,7 +64,7 @@ private func isOwnName(_ host: String) -> Bool {
 private func addresses(of host: String) -> [String] { BlockingLookup.addresses(of: [host])[host] ?? [] }
 
 /// The addresses of this host in digits.
-func interfaceAddresses() -> [String] {
+package func interfaceAddresses() -> [String] {
     var first: UnsafeMutablePointer<ifaddrs>?
     guard getifaddrs(&first) == 0, let first else { return [] }
     defer { freeifaddrs(first) }

@@ -1,3 +1,4 @@
+import AccessControl
 import Basics
 import ClusterConfiguration
 import GossipCore
@@ -115,10 +116,16 @@ package struct ServeConfiguration {
         }
         // The nodes of `hearsay run` share their file with the brokers.
         if !command.exitWithParent { notices += source.account(with: command).warnings }
+        if let addressNotice { notices.append(addressNotice) }
         notices = notices.map(printable)
         (options.software, options.commit) = (command.software, command.commit)
         options.gossip?.settings.software = String(command.software.prefix(WireLimits.softwareBytes))
         level = command.logLevel ?? level
+    }
+
+    /// What to set if the node would refuse the brokers of its own network; nil if it would not.
+    var addressNotice: String? {
+        options.listen.isLoopback ? nil : options.access.rules.notice(forHostWith: interfaceAddresses())
     }
 
     /// How to turn gossip on; nil if it is on, or if the operator has turned it off.

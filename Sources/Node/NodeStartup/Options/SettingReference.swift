@@ -216,7 +216,7 @@ package struct SettingReference {
         "access.administer.networks": .init(
             """
             Networks that may change key-values, permissions, topics and settings. If only `administer.accounts` is \
-            set: this host. If neither is set: this host for settings, the nodes' hosts for drains, and \
+            set: 127.0.0.1 and ::1. If neither is set: those for settings, the nodes' hosts for drains, and \
             `register.networks` for the rest
             """, flag: "--allow-admin"),
         "access.administer.accounts": .init("Whether those requests must be signed"),

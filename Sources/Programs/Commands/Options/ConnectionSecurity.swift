@@ -88,10 +88,13 @@ struct ConnectionSecurity {
         let shown = client.identity.map {
             ServerCredentials.Identity.files(certificate: $0.certificate, privateKey: $0.privateKey, password: nil)
         }
+        // Without a certificate, a broker is in RocketMQ's test mode: it asks clients for one, and trusts none.
+        var server = ServerCredentials(identity: shown ?? .generated)
+        if shown == nil { (server.clientCertificates, server.trustsNobody) = (.optional, true) }
         do {
             return SecuredPlatform(
                 base, client: try TLSContext(client: client), renewedFrom: client,
-                server: serves ? try TLSContext(server: ServerCredentials(identity: shown ?? .generated)) : nil)
+                server: serves ? try TLSContext(server: server) : nil)
         } catch {
             throw failUsage(error)
         }

@@ -1,3 +1,4 @@
+import AccessControl
 import Arguments
 import Basics
 import ClusterConfiguration
@@ -64,6 +65,9 @@ struct InitCommand: ParsableCommand {
             let cluster = try draft.validated(as: prefix + "cluster.yaml")
             try write(draft)
             (draft.notices + (old.controller?.write(into: prefix) ?? [])).flatMap(lines).forEach(printLine)
+            if cluster.nodes.contains(where: { !$0.listen.isLoopback && NodeCheck.isHere($0.listen) }) {
+                cluster.access.rules.notice(forHostWith: interfaceAddresses()).map(lines)?.forEach(printLine)
+            }
             if old.controller != nil, cluster.nodes.count > 1 {
                 printLine(
                     "Do not copy controller.conf: each host needs its own controller id. On the other hosts, hearsay check FILE writes it from their old files."

@@ -2,6 +2,7 @@ import Basics
 import ClusterView
 import Doctor
 import EventLoop
+import NodeStartup
 import Platform
 
 /// A client of a target's nodes, on a loop of its own.
@@ -17,6 +18,10 @@ struct SurveyRun {
         } catch {
             throw failUsage(error)
         }
+        // A node takes only 127.0.0.1 and ::1 for its own host, so its other addresses are dialled from there.
+        let (own, ports) = (interfaceAddresses().map { Address(host: $0, port: 0) }, Set(nodes.map(\.address.port)))
+        loop.dialledFromLoopback = Set(
+            own.filter { !$0.isLoopback }.flatMap { own in ports.map { Address(host: own.host, port: $0) } })
         client = ClusterClient(
             platform: try security.nameServers(over: loop, hostNames: target.hostNames),
             nodes: nodes.map { ($0.name, $0.address) },

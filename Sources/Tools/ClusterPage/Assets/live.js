@@ -78,12 +78,12 @@ class Part {
   }
 
   showState() {
-    const { status, content, explain } = this.options;
+    const { status, content } = this.options;
     const [now, data, error] = [performance.now(), this.#data, this.#error];
     const waiting = this.#running ? now - this.#running.since : 0;
     if (waiting > timeout) this.#running.controller.abort(new Error(t("list.timeout", { time: short(timeout) })));
     const isStale = Boolean(data) && (Boolean(error) || link === "lost" || waiting > staleAfter.waiting || now - data.at > staleAfter.age);
-    const failure = error && (explain?.(error) ?? failureText(error));
+    const failure = error && failureText(error);
     say(status, !this.#subject ? "" : summary(failure, isStale && t("list.stale", { time: short(now - data.at) }), data ? data.text : !error && t("list.loading")));
     status.classList.toggle("odd", isStale || Boolean(error));
     for (const element of content) element.classList.toggle("stale", isStale);
@@ -94,7 +94,6 @@ class Part {
 ///
 /// - `requests()` returns what the part needs now, as a list of `[path, parameters]`; undefined while it is not shown.
 /// - `show(...responses)` draws them into the `content` elements, and may return a summary for the `status` element.
-/// - `explain(error)` may return a better message for a failure.
 ///
 /// Call `follow()` of the result if `requests` depends on more than the URL.
 export const add = (options) => {

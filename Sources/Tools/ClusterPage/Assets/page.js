@@ -4,7 +4,6 @@ import "./clients.js";
 import * as demo from "./demo.js";
 import * as details from "./details.js";
 import "./events.js";
-import "./keyvalues.js";
 import { short, t, translatePage } from "./language.js";
 import * as live from "./live.js";
 import * as matrix from "./matrix.js";

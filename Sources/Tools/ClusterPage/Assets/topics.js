@@ -114,7 +114,7 @@ const routeParts = (answers) => {
     make("h4", { class: agree ? false : "odd" },
       agree && nodes.length > 1 ? t("route.all", { count: nodes.length }) : t("route.some", { nodes: listed(nodes) })),
     ...answerParts(answer),
-    ...answer.order ? [make("p", { class: "hint" }, t("route.order", { order: answer.order }))] : [],
+    ...answer.orderCommand ? [make("p", { class: "hint" }, t("route.order", { command: answer.orderCommand }))] : [],
   ]);
 };
 

@@ -120,6 +120,12 @@ struct BrokerDiagnosis: Sendable {
                 key.id == 0 ? .contested : .contestedSlave, "\(key)",
                 [.number: "\(addresses.count)", .addresses: addresses.listed])
         case .reassigned: return nil
+        case .refused:
+            let refusals = rule.refusals
+            var statement = refusals.first?.finding.statement
+            let isEverywhere = refusals.count == rule.readings.count { $0.status != nil }
+            statement?.values[.nodes] = isEverywhere ? nil : refusals.map(\.node).listed
+            return statement
         case .outOfSight: return Statement(.brokerOutOfSight, "\(key)")
         case .drainedAndStopped where key.id == 0: return Statement(.stoppedMaster, key.name)
         default: break

@@ -50,6 +50,13 @@ struct BrokerRule {
 
     var contests: [NodeStatus.Contest] { readings.compactMap { $0.contest(over: key) } }
 
+    /// The nodes that refuse its registrations.
+    var refusals: [FindingReport] {
+        readings.compactMap { node in
+            node.refusal(of: key, at: address).map { FindingReport(node: node.name, finding: $0) }
+        }
+    }
+
     // MARK: The broker
 
     /// The first rule that applies wins.
@@ -62,6 +69,7 @@ struct BrokerRule {
         if !contests.isEmpty { return .contested }
         if !witnesses.isEmpty { return portSilence != nil ? .portSilent : hasRival(in: group) ? .undecided : .running }
         if hasOtherID(in: group) || !isHolder && !isReplaced { return .reassigned }
+        if !refusals.isEmpty { return .refused }
         let newest = sightings.filter { $0.kind != .listed }.map(\.age).min() ?? 0
         let latest = sightings.filter { $0.age <= newest + Self.simultaneous }.map(\.kind)
         if latest.contains(.unregistered) { return isDrained ? .drainedAndStopped : .stopped }
@@ -124,6 +132,7 @@ struct BrokerRule {
     private func link(to node: NodeReading, _ newest: Sighting) -> PartState {
         let own = sightings.first { $0.node == node.name }
         if own?.kind == .listed || witnesses.contains(where: { $0.node == node.name }) { return .ok }
+        if node.refusal(of: key, at: address) != nil { return .refused }
         // Apache's NameServer lists only one address for an id, although it may receive several.
         if node.status == nil, node.groups?[key.name]?.brokerAddrs[key.id] != nil { return .undecided }
         let slack = newest.slack
@@ -146,6 +155,14 @@ struct BrokerRule {
 }
 
 extension NodeReading {
+    /// The brokers whose registrations the node refuses. The subject of each is `name:id`.
+    var refusals: [NodeFinding] { status?.openFindings.items.filter { $0.problem.kind == .refusedBroker } ?? [] }
+
+    /// - Parameter address: the advertised one; nil for any.
+    func refusal(of key: ReplicaKey, at address: String?) -> NodeFinding? {
+        refusals.first { $0.subject == "\(key)" && (address == nil || $0.head.values[.address] ?? address == address) }
+    }
+
     /// Whether the node itself has stopped waiting for its first registration.
     fileprivate var reportsNoBrokers: Bool { status?.warnings?.contains { $0.problem == .noBrokers } == true }
 }

@@ -42,7 +42,7 @@ package enum PartState: String, Sendable, Encodable {
     case ok
     /// The node has just started, and the broker's registration is not due yet.
     case awaited
-    /// The node has refused the registration.
+    /// The node has refused the registration. It is also the state of a broker that has no witness and that any node refuses.
     case refused
     /// The node has missed a heartbeat that a witness has received.
     case cut

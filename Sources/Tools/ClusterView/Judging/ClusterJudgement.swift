@@ -148,7 +148,8 @@ struct ClusterJudgement {
         return rows.compactMap { row in
             guard let all = reports[[row.name, "\(row.id)", row.address]], all.allSatisfy({ $0.unprobed == true })
             else { return nil }
-            return ClusterFinding(Statement(.unprobedBroker, "\(row.name):\(row.id)"), cluster: row.cluster)
+            let problem: Problem = all.contains { $0.probe == .rejectsCertificate } ? .rejectedProbes : .unprobedBroker
+            return ClusterFinding(Statement(problem, "\(row.name):\(row.id)"), cluster: row.cluster)
         }
     }
 }

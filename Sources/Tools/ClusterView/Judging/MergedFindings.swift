@@ -34,10 +34,10 @@ extension Problem {
     /// Whether one node's finding is only a symptom. The diagnosis decides from the facts of all nodes what is reported.
     fileprivate var isSymptom: Bool {
         switch self {
-        case .masterless, .actingMaster, .silentAtNode, .excludedBroker, .silentPort, .unprobedBroker, .lostBroker,
+        case .masterless, .actingMaster, .silentAtNode, .excludedBroker, .silentPort, .lostBroker,
             .contested, .contestedSlave, .noHeartbeats, .noLink, .shutOut:
             true
-        default: [.notReady, .noBrokers, .storage].contains(kind)
+        default: [.notReady, .noBrokers, .storage, .unprobedBroker].contains(kind)
         }
     }
 }
@@ -59,6 +59,12 @@ extension ClusterJudgement {
             if nodes.count < answering, finding.noun == nil { finding.head.values[.nodes] = nodes.listed }
             if [.drained, .autoDrained, .wiped, .viewOutage, .missingTopic].contains(finding.problem) {
                 finding.head.values[.argument] = commandArgument(finding.subject)
+            }
+            if finding.problem.kind == .refusedBroker {
+                let broker = diagnosis.brokers.values.joined().first {
+                    $0.state == .refused && "\($0.key)" == finding.subject
+                }
+                return [ClusterFinding(finding, blaming: broker?.brokenPart)]
             }
             let isSilent = finding.problem == .autoDrained
             let blamed = isSilent ? diagnosis.brokenPart(from: finding.subject, to: nodes) ?? .undecided : nil

@@ -1,5 +1,6 @@
 import Basics
 import NodeReport
+import ProblemCatalogue
 import Remoting
 import TerminalText
 
@@ -92,6 +93,8 @@ package struct BrokerExplanation: Sendable, Encodable {
             // A slave that is listed under another id has been elected, and is not missing.
             if let id = event.id, id == 0 || !listed.contains(event.address ?? "") { ids.insert(id) }
         }
+        ids.formUnion(
+            readings.flatMap(\.refusals).map { Self.split($0.subject) }.filter { $0.group == group }.compactMap(\.id))
         replicas = ids.filter { wanted == nil || $0 == wanted }.sorted().map { id in
             let key = ReplicaKey(name: group, id: id)
             let first = tables.lazy.compactMap { $0[key] }.first
@@ -214,6 +217,9 @@ package struct BrokerExplanation: Sendable, Encodable {
             opinion.why =
                 "learned from \(origin ?? "a peer")\(time ?? ""); not registered here"
                 + (isProvisional ? "; provisional until it registers here or a peer receives another heartbeat" : "")
+        }
+        if let refusal = node.refusal(of: key, at: address)?.statement.sentence {
+            opinion.why = replica == nil ? refusal : "\(opinion.why); \(refusal)"
         }
         let (obstacle, drain) = (node.obstacle(of: key.name), node.status?.drain(of: key.name))
         opinion.obstacle = obstacle?.rawValue

@@ -10,6 +10,7 @@ enum ProbeWords {
         case .sharedAddress?: "another broker registers from the same address with the same port"
         case .accessControl?: "ACL 1.0 logs each probe, so it is probed only when in doubt or overdue"
         case .closesConnection?: "it closes probe connections without an answer"
+        case .rejectsCertificate?: "its TLS rejects the node, with the node's certificate and without one"
         case .disabled?: "probes are turned off"
         default: nil
         }

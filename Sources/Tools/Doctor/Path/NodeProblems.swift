@@ -36,7 +36,7 @@ struct NodeProblems {
         }
     }
 
-    /// The brokers of the cluster whose registrations the node refuses, as one problem.
+    /// The brokers whose registrations the node refuses, as one problem. Those of the cluster come before strangers.
     var refusedBrokers: ProblemGroup? {
         ProblemGroup.all(model.findings.filter { $0.kind == .refusedBroker }).first
     }

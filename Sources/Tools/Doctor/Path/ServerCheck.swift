@@ -1,5 +1,6 @@
 import ClusterView
 import NodeReport
+import ProblemCatalogue
 import Remoting
 import TerminalText
 
@@ -14,10 +15,14 @@ enum ServerCheck {
         guard server.state == .answers, let refused = server.problems?.value?.refusedBrokers else {
             return verdict(onStateOf: server, path, coversAllGroups: coversAllGroups)
         }
+        let remark = "\(refused.headline); \(refused.advice)"
+        if refused.level == .notice {
+            return verdict(onStateOf: server, path, coversAllGroups: coversAllGroups).remarking([remark])
+        }
         let hasAllRoutes = server.lookups.keys.allSatisfy { server.routes[$0] != nil || $0 == Examination.defaultTopic }
         return coversAllGroups || !hasAllRoutes
             ? .failed("it answers, but \(refused.headline)", fix: refused.advice)
-            : .ok("it answers").remarking(["\(refused.headline); \(refused.advice)"])
+            : .ok("it answers").remarking([remark])
     }
 
     private static func verdict(onStateOf server: ServerFacts, _ path: PathFacts, coversAllGroups: Bool) -> Verdict {
