@@ -119,7 +119,11 @@ struct TopicTable: ~Copyable {
 
     /// Starts to load what `entry(of:in:)` reads.
     func prefetch(_ id: TopicID) {
-        if id.index < topics.count { topics[id.index].entries.withUnsafeBytes { hearsay_prefetch($0.baseAddress) } }
+        guard id.index < topics.count else { return }
+        // A topic begins with the address of its entries. Reading them as an array would retain them, and wait for the load.
+        topics.withUnsafeBytes {
+            hearsay_prefetch($0.load(fromByteOffset: id.index * MemoryLayout<Topic>.stride, as: UnsafeRawPointer?.self))
+        }
     }
 
     /// All topics in byte order.

@@ -82,7 +82,7 @@ struct Situation {
         // For a copy, that holds for the peers' connections, which can outlast a crash of the host (invariant 11).
         let connections = isCopy ? cluster.nodes.map { cluster.truth.wire[$0, broker] } : [wire]
         if connections.contains(where: \.isRegistrationOpen) { return nil }
-        let closed = connections.map(\.registrationClosedAt).max() ?? 0
+        let closed = (connections.map(\.registrationClosedAt).max() ?? 0) + (isCopy ? recovery : 0)
         return canProbe && isShown && !looksLikeFirewall
             ? max(
                 portWorked ? killed : reportedAt ?? killed, dropped, closed,

@@ -107,8 +107,11 @@ final class OneView: Invariant {
         }
         let writable = route?.writableGroups ?? []
         let silent = writable.filter { all.brokerAddrTable[$0]?.brokerAddrs[0] == nil }
-        let restored = silent == writable || node.hasOrder(topic) ? silent : []
         let excluded = node.excludedAddresses
+        let kept = (node.hasOrder(topic) ? route?.brokerDatas ?? [] : []).filter { group in
+            group.brokerAddrs[0].map { excluded[group.brokerName]?.contains($0) == true } == true
+        }
+        let restored = kept.map(\.brokerName) + (silent == writable ? Array(silent) : [])
         for shown in route?.brokerDatas ?? [] {
             let staysListed =
                 node.keepsExcludedMaster(of: shown, in: topic) && all.brokerAddrTable[shown.brokerName] != nil

@@ -89,7 +89,7 @@ final class RoutingRules: Invariant {
         for group in route.brokerDatas {
             let (name, ids) = (group.brokerName, excludedIDs(group))
             if !ids.isEmpty {
-                if ids.contains(0), writable.contains(name) { continue }
+                if ids.contains(0), writable.contains(name) || node.hasOrder(topic) { continue }
                 return "names excluded replicas of \(name), although no excluded master takes its sends"
             }
             // Invariant 45 says when an excluded master stays in an ordered topic beside others that take sends.
