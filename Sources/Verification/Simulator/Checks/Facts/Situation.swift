@@ -47,7 +47,7 @@ struct Situation {
     }
 
     /// Whether the node knows the broker only from its peers.
-    private var isCopy: Bool { wire.registeredAt == nil && wire.copiedAt != nil }
+    var isCopy: Bool { view.token == nil && wire.copiedAt != nil }
 
     /// A node that cannot probe a copy has no way to reach it before it registers.
     var reachesBroker: Int64 { isCopy && !canProbe ? now : max(reachesHost ?? now, broker.startedAt) }
@@ -79,10 +79,7 @@ struct Situation {
             && wire.registeredID ?? broker.brokerID == broker.brokerID
         // A refusal counts only once the registration connection has closed.
         let isShown = (portWorked || isReported) && !wire.isRegistrationOpen && !broker.deniesProbes
-        // For a copy, that holds for the peers' connections, which can outlast a crash of the host (invariant 11).
-        let connections = isCopy ? cluster.nodes.map { cluster.truth.wire[$0, broker] } : [wire]
-        if connections.contains(where: \.isRegistrationOpen) { return nil }
-        let closed = (connections.map(\.registrationClosedAt).max() ?? 0) + (isCopy ? recovery : 0)
+        let closed = wire.registrationClosedAt
         return canProbe && isShown && !looksLikeFirewall
             ? max(
                 portWorked ? killed : reportedAt ?? killed, dropped, closed,
@@ -195,6 +192,8 @@ struct Situation {
         guard let command = times.max(), !hasEnded(command) else { return false }
         // Gossip compares contents, so it does not show a change that the broker has taken back.
         let change = history.changedAt(topic, at: broker)
+        // A change that was made out of the node's reach comes only with the next whole table.
+        if change < reachesBroker, now < reachesBroker + broker.registrationPeriod.wholeNanoseconds { return true }
         return command >= change || wire.registeredAt.map { $0 < change && history.isAsAt($0, topic, broker) } == true
     }
 }

@@ -107,7 +107,10 @@ final class Wire {
         let (node, port) = (
             cluster.nodes[stream.platform.owner], (stream.listener?.address ?? stream.remoteAddress).port
         )
-        if port == SimulatedNode.gossipPort { return noteGossip(in: bytes, at: node.index) }
+        if port == SimulatedNode.gossipPort {
+            let isFromNode = cluster.nodes.contains { $0.address.host == stream.remoteAddress.host }
+            return noteGossip(in: bytes, at: node.index, isFromNode: isFromNode)
+        }
         if stream.listener != nil, port == node.address.port { return noteRequests(in: bytes, on: stream, at: node) }
         // Another node has answered request 106. The answers of all nodes count together, at their timeout at the latest.
         // They begin no wait at a node that may be refused as a copy.
@@ -198,14 +201,14 @@ final class Wire {
         }
     }
 
-    private func noteGossip(in bytes: UnsafeRawBufferPointer, at node: Int) {
+    private func noteGossip(in bytes: UnsafeRawBufferPointer, at node: Int, isFromNode: Bool) {
         var rest = bytes
         while case .frame(let length)? = try? GossipFrame.first(in: rest) {
             let (frame, kind) = (
                 UnsafeRawBufferPointer(rebasing: rest[..<length]), GossipMessage.Kind(rawValue: rest[5])
             )
             rest = UnsafeRawBufferPointer(rebasing: rest[length...])
-            if kind == .syn || kind == .synAck, cluster.options.mode >= .protect {
+            if isFromNode, kind == .syn || kind == .synAck, cluster.options.mode >= .protect {
                 cluster.nodes[node].noteContact(at: cluster.nodes[node].host.now)
             }
             if kind == .doubts, case .doubts(let doubts)? = try? GossipMessage.decode(frame) {

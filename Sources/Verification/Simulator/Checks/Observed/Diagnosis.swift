@@ -47,7 +47,9 @@ struct Diagnosis {
     var isByOrder: Bool { drain == [.drain] || facts.atMaster.isCommanded(difference) }
 
     private func failure(_ facts: Situation) -> Claim {
-        ([facts.proofOfKill == nil ? .keptBrokerFails : .closeGrace], facts)
+        // A killed copy must be excluded in time, but may stay while a peer seems connected to it (invariant 11).
+        let isExcludedCopy = facts.isCopy && node.report(of: facts.broker)?.excludedAt != nil
+        return ([facts.proofOfKill == nil || isExcludedCopy ? .keptBrokerFails : .closeGrace], facts)
     }
 
     /// Whether a node that is cut from the broker must stop its producers (failure-detection.md, "Kept brokers and producers").

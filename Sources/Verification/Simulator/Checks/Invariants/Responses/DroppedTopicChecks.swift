@@ -15,6 +15,8 @@ final class DroppedTopicsClose: GossipCheck, Invariant {
     private let served: ServedRoutes
     /// By the numbers of a node and a master: the first and the last registration of its present table, in true time.
     private var runs: [[Int]: ClosedRange<Int64>] = [:]
+    /// By node and master: the first registration after the last cut or pause.
+    private var delayed: [[Int]: Int64] = [:]
     private var proven = Lasting()
     /// By the number of a master, then topic: when all nodes first had the proof that the master lacks the topic.
     private var provenAt: [Int: [String: Int64]] = [:]
@@ -57,9 +59,12 @@ final class DroppedTopicsClose: GossipCheck, Invariant {
         guard node.runs, master.isUp, wire.isRegistrationOpen, let last = wire.registeredAt,
             let sound = cluster.world.soundSince(node.host, master.host)
         else { return false }
+        // The first registration after a cut or a pause may have been sent before it, and so have a former table.
+        let disturbed = max(sound, resumedAt[node.host.index], resumedAt[master.host.index])
+        if delayed[key] ?? 0 < disturbed, last >= disturbed { delayed[key] = last }
         let change = max(
-            master.topicsChangedAt, master.startedAt, node.startedAt, sound, wire.registrationClosedAt,
-            resumedAt[node.host.index], resumedAt[master.host.index])
+            master.topicsChangedAt, master.startedAt, node.startedAt, wire.registrationClosedAt, disturbed,
+            delayed[key] ?? 0)
         guard last > change + Self.underWay else { return false }
         let first = known.flatMap { $0.lowerBound > change ? $0.lowerBound : nil } ?? last
         runs[key] = first...last
