@@ -53,26 +53,6 @@ import Testing
         }
     }
 
-    @Test func aBrokenKeyValueFileIsSetAsideAndNotOverwritten() throws {
-        let broken = #"{"configTable":{"N":{"k":"v"#
-        let directory = TemporaryDirectory()
-        let path = try directory.write(broken, to: "kvConfig.json")
-        // With a property there is a -c file, and it says where the key-value file is.
-        let server = try NameServerProcess(["waitSecondsForService": "45"], directory: directory)
-        let complaints = server.process.errorText.split(separator: "\n").filter { $0.contains(" error ") }
-        #expect(complaints.count == 1)
-        #expect(complaints.first?.contains(path) == true)
-        let connection = try server.connect()
-        #expect(try connection.call(101, ["namespace": "N", "key": "k"]).code == 22)
-        try connection.call(100, ["namespace": "M", "key": "k", "value": "v"]).expectOK()
-        #expect(poll { text(of: path) == #"{"configTable":{"M":{"k":"v"}}}"# })
-        let aside = try directoryEntries(directory.path).filter { $0.hasPrefix("kvConfig.json.broken-") }
-        try #require(aside.count == 1)
-        #expect(text(of: directory.file(aside[0])) == broken)
-        // The complaint names the place where an operator finds the old file.
-        #expect(complaints.first?.contains(aside[0]) == true)
-    }
-
     @Test func sigtermAnswersWhatIsInFlightAndExitsWithZero() throws {
         let server = try NameServerProcess()
         let connection = try server.connect()

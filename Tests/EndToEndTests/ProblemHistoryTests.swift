@@ -365,6 +365,8 @@ private final class Stage {
             } end: {
                 try $0.reload(0)
             }
+        case .awaitsRestart:
+            Story(begin: { try $0.reload(0, more: "probes: {drainAfter: 5s}") }, end: { try $0.reload(0) })
         case .certificate: Story(begin: { try $0.useCertificate(days: 13) }, end: { try $0.useCertificate(days: 15) })
         case .sharedTopic:
             Story { stage in

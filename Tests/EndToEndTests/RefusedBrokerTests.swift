@@ -129,7 +129,7 @@ import Testing
         try configure(mode: mode)
         let brokers = [("127.0.1.1", try broker("a")), ("127.0.1.2", try broker("b"))]
         // A handover has the address that a broker registers from only if the broker answers probes there.
-        let listen = brokers[1].1.address.replacing("127.0.0.1", with: "127.0.1.2")
+        let listen = try #require(brokers[1].1.address).replacing("127.0.0.1", with: "127.0.1.2")
         let port = try NodeProcess(
             ProductsDirectory.executable("hearsay"),
             arguments: ["broker", "--name", "port", "--listen", listen, "-n", try PortReservation().address])

@@ -38,8 +38,13 @@ import Testing
             check.errorText.hasPrefix(
                 "cluster.yaml:3: nodes.dataDirectory: '\(folder)' is also used by node 'a' on line 2"))
 
+        #expect(try start("a").waitForExit() == .exit(2))
+
+        // Two files hide the conflict from each other.
+        try directory.write("nodes: [{name: a, listen: 127.0.0.1:9876, dataDirectory: data}]", to: "cluster.yaml")
         let first = try start("a")
         try waitUntilServing(first)
+        try directory.write("nodes: [{name: b, listen: 127.0.0.1:9886, dataDirectory: \(folder)}]", to: "cluster.yaml")
         let second = try start("b")
         #expect(try second.waitForExit() == .exit(2))
         let said = "is in use by node a at 127.0.0.1:0, process \(first.pid)"

@@ -44,9 +44,10 @@ import Testing
     @Test(.slow) func onlyItsUserCanReadANewStore() throws {
         let sections = Self.access + ", auditLog: data/log/audit}"
         try runNode(sections)
-        // The second run keeps a copy of the damaged file.
+        // The second run keeps a copy of a file that is not UTF-8.
         let handle = try #require(FileHandle(forWritingAtPath: directory.file("data/a/kvConfig.json")))
-        try handle.write(contentsOf: Data("]".utf8))
+        try handle.truncate(atOffset: 0)
+        try handle.write(contentsOf: Data(#"{"configTable":{"N":{"k":""#.utf8) + [0xE9] + Data(#""}}}"#.utf8))
         try handle.close()
         try runNode(sections)
         let names = try FileManager.default.subpathsOfDirectory(atPath: directory.file("data"))

@@ -44,7 +44,7 @@ import Testing
         }
 
         try directory.write(valid + mistake, to: file)
-        #expect(try reload() == .exit(2))
+        #expect(try reload() == .exit(1))
         #expect(poll { node.errorText.contains("the configuration is invalid") }, "\(node.errorText)")
         try directory.write(valid, to: file)
         #expect(try reload() == .exit(0))

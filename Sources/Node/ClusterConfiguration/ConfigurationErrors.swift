@@ -3,6 +3,8 @@ package struct ConfigurationErrors: Error, Hashable, Sendable, CustomStringConve
     /// One fault each; after the first hundred only their number is kept.
     package var errors: [ConfigurationError]
 
+    package init(errors: [ConfigurationError]) { self.errors = errors }
+
     /// One fault a line, each as `file:line: what is wrong`.
     package var description: String { errors.map(\.description).joined(separator: "\n") }
 }

@@ -1,5 +1,6 @@
 import AccessControl
 import Basics
+import GossipCore
 import NameServerCore
 import Platform
 import Remoting
@@ -353,6 +354,9 @@ final class ClientConnection: StreamHandler {
             if let keyValues = node.keyValues {
                 beginWaiting()
                 keyValues.add(write, of: self)
+                if keyValues.damage != nil, node.header.field("hearsayEndsImport") != nil {
+                    node.advance { node.gossip?.hand { core, _, _ in core.endRepair() } }
+                }
             } else {
                 node.core.finish(write, output: &output, directives: &node.directives)
                 node.advance()

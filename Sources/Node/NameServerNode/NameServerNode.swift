@@ -79,6 +79,8 @@ package final class NameServerNode {
     private(set) lazy var settingsInForce = SettingsInForce(node: self)
     /// Nil unless the last reload by signal has failed.
     var refusedReload: FailedReload?
+    /// The reloaded settings that are in force only after a restart.
+    package var keysAwaitingRestart: [String] = []
     private(set) lazy var pauses = PauseDetector(node: self)
     private lazy var removalTimer = RemovalTimer(node: self) {
         $0.core.removeDue(
@@ -98,10 +100,7 @@ package final class NameServerNode {
 
     /// Reads the KV file and prepares the tables; `start` opens the port.
     ///
-    /// A KV file that cannot be parsed is copied to `FILE.broken-<milliseconds>` and reported; the node starts without it.
-    ///
-    /// - Throws: `PlatformError` when the file exists and cannot be read, or certificates or accounts cannot be
-    ///   used.
+    /// - Throws: as `NodeOptions.judgeFiles` does.
     package init(platform: any Platform, options: NodeOptions, logger: Logger) throws(PlatformError) {
         self.platform = platform
         self.options = options
@@ -114,7 +113,11 @@ package final class NameServerNode {
         idleSeconds = options.properties.serverChannelMaxIdleTimeSeconds
         room = ConnectionRoom(limit: options.stream.connectionLimit, newcomerLimit: options.newcomerLimit)
         let path = options.properties.kvConfigPath
-        var files = path.isEmpty ? nil : try KeyValueFiles(path, limit: options.kvFileLimit, on: platform, log)
+        var files =
+            path.isEmpty
+            ? nil
+            : try KeyValueFiles(
+                path, limit: options.kvFileLimit, allowsDamage: options.hasCopyingPeers, on: platform, log)
         core = NameServer(
             name: options.name, software: options.software, properties: options.properties, limits: options.limits,
             kv: files?.found.file ?? KVConfigFile(), detector: FailureDetector(options), startedAt: platform.now)
@@ -137,7 +140,11 @@ package final class NameServerNode {
             core.limitKeyValuesAsPeersDo()
             files?.restoreStamps(to: gossip, on: platform, log)
         }
-        if files?.isAbsent ?? true { gossip?.core.copyKeyValuesAtStart() }
+        if files?.damage != nil {
+            gossip?.core.repairKeyValues()
+        } else if files?.isAbsent ?? true {
+            gossip?.core.copyKeyValuesAtStart()
+        }
         advance { directives.append(.firstHand(.administered)) }
     }
 
@@ -289,6 +296,7 @@ package final class NameServerNode {
             removalTimer.schedule(after: core.nextDeadline)
             imageTimer.schedule(after: core.nextImageDeadline)
         }
+        if keyValues?.damage != nil, gossip?.core.isRepairingKeyValues == false { keyValues?.repaired() }
         gossip?.schedule()
         return waits
     }

@@ -71,8 +71,16 @@ extension NameServerNode {
             about: "\(peer.host) \(text.filter { !$0.isNumber })")
     }
 
-    /// Refuses the request in `header` if it needs a store that the node may not open, and returns whether it did.
+    /// Refuses the request in `header` if it needs a store that the node may not open or that is damaged, and returns whether it did.
     func refusesWithoutStore(_ output: inout ByteWriter) -> Bool {
+        // A lost key must not pass for one that is not set, and an export of a part would replace a good backup.
+        if keyValues?.damage != nil, !header.isResponse,
+            [RequestCode.getKVConfig, RequestCode.getKVListByNamespace, RequestCode.getAllKVConfig].contains(
+                header.code)
+        {
+            refuse("the key-value store of this node is damaged, and no peer has repaired it yet", &output)
+            return true
+        }
         guard let path = options.forbiddenStore, !header.isResponse else { return false }
         switch header.code {
         case RequestCode.putKVConfig, RequestCode.getKVConfig, RequestCode.deleteKVConfig,

@@ -1,5 +1,6 @@
 import Basics
 import ClusterConfiguration
+import Glibc
 import GossipCore
 import NameServerCore
 import NameServerNode
@@ -10,40 +11,59 @@ import SecureTransport
 final class ConfigurationReload {
     private let command: NodeFlags
     private let server: NameServerNode
+    private let platform: any Platform
     private let logger: Logger
     /// What the node was started with: what needs a restart is compared with it.
     private let started: ServeConfiguration
     /// What was last taken over.
     private var current: ServeConfiguration
 
-    init(_ command: NodeFlags, _ server: NameServerNode, started: ServeConfiguration, logger: Logger) {
+    init(
+        _ command: NodeFlags, _ server: NameServerNode, started: ServeConfiguration, on platform: any Platform,
+        logger: Logger
+    ) {
         self.command = command
-        self.server = server
+        (self.server, self.platform) = (server, platform)
         self.logger = logger
         self.started = started
         current = started
     }
 
     /// Takes over what can change while the node runs, or nothing at all.
-    func run() {
+    func run() -> ReloadVerdict {
         do {
             let new = try ServeConfiguration.read(command, running: started.options.name)
             if let file = command.configFile { try Self.check(file) }
-            let changes = changes(to: new)
-            try server.reconfigure(new.options, level: new.level)
+            try new.options.judgeFiles(on: platform, openStore: started.options.properties.kvConfigPath)
+            var options = new.options
+            if !storesRequestsInFile {
+                options.properties.keepUnchanged(since: current.options.properties, asIn: server.settings)
+            }
+            let changes = changes(to: new, properties: options.properties)
+            try server.reconfigure(options, level: new.level)
+            server.keysAwaitingRestart = changes.filter(\.needsRestart).map(\.key)
             current = new
             for notice in new.notices { logger.warning(notice, metadata: ["event": "reload"]) }
-            report(changes)
+            return report(changes, notices: new.notices)
         } catch let errors as ConfigurationErrors {
             let place = errors.errors.first.map { "\($0.file)\($0.line.map { ":\($0)" } ?? "")" }
-            refused(errors.errors.map(\.description), at: place)
+            return refused(errors.errors.map(\.description), at: place)
+        } catch let error as PlatformError {
+            return refused([current.explained(error)])
         } catch {
-            refused(["\(error)"])
+            return refused(["\(error)"])
         }
     }
 
+    /// Whether request 318 rewrites the configuration file. Any other value in it is then an edit.
+    private var storesRequestsInFile: Bool {
+        var (file, store) = (stat(), stat())
+        return stat(command.configFile ?? "", &file) == 0 && stat(server.settings.configStorePath, &store) == 0
+            && (file.st_dev, file.st_ino) == (store.st_dev, store.st_ino)
+    }
+
     /// At start, RocketMQ's own file may hold values that mean nothing, as with RocketMQ; now an operator waits for an answer.
-    static func check(_ file: String) throws {
+    private static func check(_ file: String) throws {
         let properties = try PropertiesFile(named: file)
         guard let (key, fault) = NamesrvProperties.faults(in: properties.text).first else { return }
         throw ConfigurationFailure("\(properties.place(of: key)): \(fault)")
@@ -56,7 +76,7 @@ final class ConfigurationReload {
         var needsRestart: Bool
     }
 
-    private func changes(to new: ServeConfiguration) -> [Change] {
+    private func changes(to new: ServeConfiguration, properties: NamesrvProperties) -> [Change] {
         let fresh = ConfigurationChange.between(current.source.settings, new.source.settings)
         let standing = ConfigurationChange.between(started.source.settings, new.source.settings)
         var changes = (fresh.filter { $0.effect == .atOnce } + standing.filter { $0.effect == .afterRestart }).map {
@@ -73,7 +93,7 @@ final class ConfigurationReload {
         }
         // What the file says beside what is in force: requests may have changed it since.
         let seen = Set(changes.map(\.key))
-        for change in server.settings.changes(to: new.options.properties) where change.effect != .none {
+        for change in server.settings.changes(to: properties) where change.effect != .none {
             let key = NameServerProperty.key(of: change.name) ?? "nameserver.\(change.name)"
             // The same under cluster.yaml's own keys.
             if seen.contains(key) || (!isRocketMQs && change.effect == .afterRestart) { continue }
@@ -106,7 +126,7 @@ final class ConfigurationReload {
         }
     }
 
-    private func report(_ changes: [Change]) {
+    private func report(_ changes: [Change], notices: [String]) -> ReloadVerdict {
         for change in changes {
             logger.log(
                 level: change.needsRestart ? .warning : .notice,
@@ -117,12 +137,19 @@ final class ConfigurationReload {
         logger.notice(
             "configuration reloaded",
             metadata: ["event": "reload", "changed": "\(changes.count - waiting)", "restart": "\(waiting)"])
+        let lines = changes.map { change in
+            let values = change.old == change.new ? "" : ": \(change.old) -> \(change.new)"
+            return "\(change.needsRestart ? "needs a restart" : "applied"): \(change.key)\(values)"
+        }
+        return ReloadVerdict(
+            isApplied: true, lines: (lines.isEmpty ? ["no key has changed"] : lines.sorted()) + notices)
     }
 
-    private func refused(_ faults: [String], at place: String? = nil) {
+    private func refused(_ faults: [String], at place: String? = nil) -> ReloadVerdict {
         server.reloadFailed(at: place)
         for fault in faults { logger.error("\(fault)", metadata: ["event": "reload"]) }
         logger.error("the configuration is invalid; nothing has changed", metadata: ["event": "reload"])
+        return ReloadVerdict(isApplied: false, lines: faults)
     }
 }
 

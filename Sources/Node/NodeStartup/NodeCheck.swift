@@ -15,10 +15,6 @@ package struct NodeCheck {
     /// What may, or what could not be looked at.
     package private(set) var remarks: [String] = []
 
-    /// Whether systemd runs the check for a reload; it gives MAINPID to ExecReload. The check then has the node's user, and
-    /// must fail for what the reload would refuse.
-    private static var isForReload: Bool { environment("MAINPID") != nil }
-
     /// A file that a configuration names, and under which key.
     struct NamedFile: Hashable {
         var key: String
@@ -37,7 +33,7 @@ package struct NodeCheck {
             guard access(named.path, R_OK) != 0 else { continue }
             let error = errno
             isReadable = false
-            if error == EACCES, !Self.isForReload {
+            if error == EACCES {
                 remarks.append(
                     "\(place) cannot be read by this user, so it was not checked; the node's user must be able to read it"
                 )
@@ -53,16 +49,9 @@ package struct NodeCheck {
     /// All that a node does before it listens, without writing to its data directory.
     private mutating func prepare(_ file: String, _ make: () throws -> NodeOptions) {
         do {
-            var options = try make()
-            let loop = try EventLoop()
-            do throws(PlatformError) {
-                try options.checkKeyValueFiles(on: loop)
-            } catch {
-                guard error.name == "EACCES" else { throw error }
-                remarks.append("\(file): \(error); the node's user must be able to read it")
-            }
-            options.properties.kvConfigPath = ""
-            _ = try NameServerNode(platform: loop, options: options, logger: .silent)
+            try make().judgeFiles(on: try EventLoop())
+        } catch let error as PlatformError where error.name == "EACCES" {
+            remarks.append("\(file): \(error); the node's user must be able to read it")
         } catch {
             faults.append("\(file): \(error)")
         }
@@ -137,12 +126,9 @@ extension NodeCheck {
             folder: source.values.first { $0.key == "nodes.dataDirectory" && !$0.value.isEmpty }?.value,
             ports: own.map { Address(host: bind ?? $0.host, port: $0.port) } + (node.http.map { [$0] } ?? [])
         ) {
-            if Self.isForReload, let file = source.rocketMQ?.file { try ConfigurationReload.check(file.path) }
-            let configuration = try ServeConfiguration(source)
-            let options = configuration.options
+            let configuration = try ServeConfiguration(source, NodeFlags(software: "", commit: nil))
             addressNotice = configuration.addressNotice
-            try source.rocketMQ?.controller?.checkPorts(of: options)
-            return options
+            return configuration.options
         }
         if let notice = LateName(of: source)?.notice { remarks.append(notice) }
         if let addressNotice, Self.isHere(own[0]) { remarks.append(addressNotice) }

@@ -74,6 +74,7 @@ package struct NodeProcess {
         if let bytes = MemoryLimit.streamBytes { loop.ownedBytesLimit = min(loop.ownedBytesLimit, bytes) }
         loop.onWarning = { logger.warning($0) }
         try options.lockStore(isOwn: configuration.hasOwnStore, logger)
+        try options.judgeFiles(on: loop)
         let server = try NameServerNode(platform: routed(loop), options: options, logger: logger)
         output.willStart(server)
         let stop = {
@@ -83,8 +84,9 @@ package struct NodeProcess {
             }
         }
         for signal in stopSignals(and: SIGINT) { loop.onSignal(signal, stop) }
-        var reload = ConfigurationReload(flags, server, started: configuration, logger: logger)
-        loop.onSignal(SIGHUP) { reload.run() }
+        var reload = ConfigurationReload(flags, server, started: configuration, on: loop, logger: logger)
+        var socket = ReloadSocket(node: options.name)
+        loop.onSignal(SIGHUP) { if let socket { socket.answer(reload.run) } else { _ = reload.run() } }
         for number in [SIGUSR1, SIGUSR2] {
             loop.onSignal(number) { logger.notice("still serving", metadata: server.figures(now: loop.now)) }
         }
@@ -94,7 +96,8 @@ package struct NodeProcess {
         source.pendingEntry?.search(on: loop, logger) { name in
             let joined = try ServeConfiguration.read(flags, running: name)
             server.join(joined.options)
-            reload = ConfigurationReload(flags, server, started: joined, logger: logger)
+            reload = ConfigurationReload(flags, server, started: joined, on: loop, logger: logger)
+            socket = ReloadSocket(node: name)
             service?.report(listening)
         }
         if let shortage { logger.warning(shortage) }

@@ -24,7 +24,8 @@ package func commandList(
             CommandGroup(
                 name: "Run",
                 subcommands: [
-                    DemoCommand.self, ServeCommand.self, InitCommand.self, CheckCommand.self, VersionCommand.self,
+                    DemoCommand.self, ServeCommand.self, InitCommand.self, CheckCommand.self, ReloadCommand.self,
+                    VersionCommand.self,
                 ]),
             CommandGroup(
                 name: "Inspect",

@@ -17,14 +17,14 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave
     // Warnings: clients must use another node.
     case nodeHung, nodeDown, nodeUnseen, nodeCloses, nodeUnverified, nodeDenies, connectionLimit
-    case notReady, awaitsMasters, delaysService
+    case damagedStore, notReady, awaitsMasters, delaysService
     // Warnings: the answer depends on the node that a client asks.
     case brokerSilent, unregistered, justStarted, topic, content, permission, keyValue, drainDiffers, viewDiffers, other
     // Warnings: routes are right, but the next failure does more harm.
     case missingController
     case noLink, shutOut, nodeMisfit, otherLabel, otherKey, unlistedNode, otherProtocol, duplicateNode
     case otherTimings, certificate, storage, forbiddenStore, unsavedKeyValues, unsavedHistory, oldNodeList, clock
-    case noPeers, reloadFailed, settingDiffers, versionOnly
+    case noPeers, reloadFailed, awaitsRestart, settingDiffers, versionOnly
     // Notices.
     case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, rejectedProbes
     case drained, wiped, sharedListedTopic, unreadQueues, missingTopic, staleQueues
@@ -375,6 +375,22 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 advice: Text(
                     "read the error in the log of {subject}, fix it, and reload again. Do not restart the node before that, because it may not start",
                     "请在 {subject} 的日志中查看错误，修正后再次重新加载。在此之前请勿重启该节点，否则它可能无法启动。"))
+        case .awaitsRestart:
+            Entry(
+                sentence: Text(
+                    "{subject} has reloaded settings that are not in force until it restarts[: {detail}]",
+                    "节点 {subject} 重新加载的部分配置项需要重启后才能生效[：{detail}]"),
+                advice: Text(
+                    "restart the nodes one at a time, or undo the change and reload again", "请逐个重启节点，或撤销该修改后再次重新加载。"))
+        case .damagedStore:
+            Entry(
+                kind: .notReady, alert: "HearsayNotReady",
+                sentence: Text(
+                    "{subject} is not ready: its key-value store is damaged, so it may lack drains and the order of topics",
+                    "节点 {subject} 尚未就绪：其 KV 存储已损坏，可能缺少摘流标记和 Topic 的顺序配置"),
+                advice: Text(
+                    "start another node, which sends its key-values when it is ready; or run hearsay admin kv import with a backup",
+                    "请启动其他节点，它就绪后会发送 KV 配置；或使用备份运行 hearsay admin kv import。"))
         case .settingDiffers:
             Entry(
                 sentence: Text(

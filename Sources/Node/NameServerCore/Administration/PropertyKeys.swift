@@ -201,6 +201,13 @@ extension NamesrvProperties {
         }
     }
 
+    /// Gives each setting that is the same as in `old` the value that is in force, which a request may have changed.
+    package mutating func keepUnchanged(since old: NamesrvProperties, asIn inForce: NamesrvProperties) {
+        for key in PropertyKey.all where key.effect == .atOnce && key.text(in: self) == key.text(in: old) {
+            if let text = key.text(in: inForce) { key.set(text, in: &self) }
+        }
+    }
+
     /// Takes over what counts while a node runs; the rest stays as it was at the start.
     mutating func takeOver(_ other: NamesrvProperties) {
         // 318 writes them back into the operator's file, so they must be what that file says now.

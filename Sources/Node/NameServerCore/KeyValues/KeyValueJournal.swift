@@ -59,6 +59,7 @@ package struct KeyValueJournal: Sendable {
     private var retriesAt = Instant.zero
     private var journalFails = false
     private var checkpointFails = false
+    private var keepsFiles = false
     /// kvConfig.json is to be written though nothing has changed.
     package private(set) var isUnfit: Bool
 
@@ -75,6 +76,17 @@ package struct KeyValueJournal: Sendable {
         parts = [Self.encoded(found.changes, forgotten: found.forgotten)]
         size = parts[0].count
     }
+
+    /// Leaves the files of a damaged store as they are until `replaceFiles`, so that a restart finds the damage again. Changes
+    /// still go to the journal.
+    ///
+    /// - Parameter journalBytes: the journal's length if that is the damaged file. Changes are then appended to it.
+    package mutating func keepFiles(journalBytes: Int?) {
+        (keepsFiles, isUnfit) = (true, true)
+        if let journalBytes { file = .sound(journalBytes) }
+    }
+
+    package mutating func replaceFiles() { keepsFiles = false }
 
     // MARK: The journal
 
@@ -174,8 +186,8 @@ package struct KeyValueJournal: Sendable {
 
     // MARK: kvConfig.json
 
-    /// Whether kvConfig.json lacks something.
-    package var isBehind: Bool { !parts.isEmpty || checkpointFails || isUnfit }
+    /// Whether kvConfig.json lacks something, and may be written.
+    package var isBehind: Bool { !keepsFiles && (!parts.isEmpty || checkpointFails || isUnfit) }
 
     /// When `begin` or `beginCheckpoint` should be called again if nothing happens before; nil for never.
     package var wakesAt: Instant? {

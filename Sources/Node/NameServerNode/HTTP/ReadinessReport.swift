@@ -23,7 +23,8 @@ struct ReadinessReport {
     init(_ node: NameServerNode) {
         let now = node.platform.now
         name = node.name
-        obstacles = node.inspectTables { $0.obstacles(now: now) }
+        obstacles =
+            (node.keyValues?.damage == nil ? [] : [.damagedStore]) + node.inspectTables { $0.obstacles(now: now) }
         allowingLine = obstacles.contains { !$0.refused.isEmpty } ? node.refusedBrokers.allowingLine : nil
         if node.inspectGossip({ $0.isShutOut(at: now) }) == true {
             warnings.append(NodeWarning(.shutOut, Statement(.shutOut, name)))
@@ -47,6 +48,7 @@ struct ReadinessReport {
             case .isolated: .isolated
             case .waitForService: .delaysService
             case .refusesBrokers: .refusesBrokers
+            case .damagedStore: .damagedStore
             case .warming, .draining: obstacle.awaited.isEmpty ? .notReady : .awaitsMasters
             }
         var statement = Statement(problem, name, [.refuses: obstacle.refuses ? "true" : nil])

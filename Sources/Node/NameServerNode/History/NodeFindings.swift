@@ -101,6 +101,9 @@ final class NodeFindings {
         }
         if let missing = controller?.problem(of: node.name) { found.append(missing) }
         if let lone = sharedName.problem { found.append(lone) }
+        if !node.keysAwaitingRestart.isEmpty {
+            found.append((Statement(.awaitsRestart, node.name, [.detail: node.keysAwaitingRestart.listed]), nil))
+        }
         if let (statement, since) = node.failedReload { found.append((statement, since)) }
         return found
             + (sharedAddresses + expiringCertificates + node.inspectTables { $0.unreadQueues }).map { ($0, nil) }

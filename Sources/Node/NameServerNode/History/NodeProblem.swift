@@ -63,6 +63,7 @@ enum NodeProblem {
         case .connectionLimit: return ended("this node no longer closes connections at its limit")
         case .missingController: return ended("the controller of this node is no longer missing")
         case .reloadFailed: return ended("this node has loaded its configuration without an error")
+        case .awaitsRestart: return ended("no setting of this node waits for a restart any more")
         case .certificate: return ended("this node has a new certificate")
         case .sharedTopic: return ended("the RocketMQ clusters \(subject) no longer share a topic in use")
         case .unreadQueues: return ended("topic \(subject) no longer has more write queues than read queues")

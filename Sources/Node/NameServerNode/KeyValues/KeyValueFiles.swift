@@ -24,6 +24,9 @@ struct KeyValueFiles {
     private(set) var isUnfit = false
     /// Whether kvConfig.json itself was not fully understood.
     private(set) var isDamaged = false
+    /// What keeps the node from being ready, and the length of the journal if that has the damage.
+    let damage: Damage?
+    private(set) var damagedJournalBytes: Int?
     private let limit: Int
 
     /// Whether there is neither a kvConfig.json nor a change in its journal.
@@ -32,39 +35,82 @@ struct KeyValueFiles {
     static func journal(of path: String) -> String { path + ".journal" }
     static func stamps(of path: String) -> String { path + ".stamps" }
 
-    /// The files without which a node does not start; nil for one that does not exist.
-    static func read(
-        _ path: String, limit: Int, on platform: any Platform
-    ) throws(PlatformError) -> (content: [UInt8]?, journal: [UInt8]?) {
-        (try platform.files.read(path, limit: limit), try platform.files.read(journal(of: path), limit: journalLimit))
+    /// The files without which a node does not start, as they are.
+    struct Reading {
+        /// Nil for a file that does not exist.
+        let content: [UInt8]?, journal: [UInt8]?
+        let found: KeyValueRecovery
+        /// Why kvConfig.json has no key-values.
+        private(set) var fault: RemotingError?
+        private(set) var damage: Damage?
+
+        /// - Throws: when a file exists and cannot be read, or has damage that is not allowed.
+        init(_ path: String, limit: Int, allowsDamage: Bool, on platform: any Platform) throws(PlatformError) {
+            let journalPath = KeyValueFiles.journal(of: path)
+            content = try platform.files.read(path, limit: limit)
+            journal = try platform.files.read(journalPath, limit: KeyValueFiles.journalLimit)
+            var file: KVConfigFile?
+            do throws(RemotingError) {
+                if let content { file = try KVConfigFile(decoding: content) }
+            } catch {
+                fault = error
+            }
+            found = KeyValueRecovery(content, file, journal: journal) {
+                try? platform.files.read(path + ".bak", limit: limit)
+            }
+            // Apache's NameServer reads a blank file, and `null`, as an empty store.
+            if let fault, ![[], Array("null".utf8)].contains(content?.filter { !" \t\r\n".utf8.contains($0) }) {
+                damage = Damage(path: path, reason: "it does not parse (\(fault))", isInJournal: false)
+            } else if found.isJournalDamaged, ![.foreign, .deleted].contains(found.standing) {
+                damage = Damage(path: journalPath, reason: "it is broken before its last write", isInJournal: true)
+            }
+            if let damage, !allowsDamage {
+                throw PlatformError(operation: "read \(damage.path)", name: "damaged", message: damage.refusal)
+            }
+        }
+    }
+
+    /// A file that has lost key-values.
+    struct Damage {
+        let path: String
+        let reason: String
+        let isInJournal: Bool
+
+        fileprivate var refusal: String {
+            let repair =
+                isInJournal
+                ? "Move it away, start the node, and repeat the changes of the last seconds before it stopped"
+                : "Correct it, or replace it with a backup from hearsay admin kv export, or with its .bak file"
+            return "\(reason), and no peer can send the key-values. \(repair). For a pod, mount its volume in another "
+                + "pod to do that"
+        }
     }
 
     /// Reads kvConfig.json and its journal, and says what is wrong with them.
     ///
-    /// - Throws: when one exists and cannot be read.
-    init(_ path: String, limit: Int, on platform: any Platform, _ log: NodeLog) throws(PlatformError) {
-        self.path = path
-        self.limit = limit
-        let (content, journal) = try Self.read(path, limit: limit, on: platform)
+    /// - Throws: as `Reading` does.
+    init(_ path: String, limit: Int, allowsDamage: Bool, on platform: any Platform, _ log: NodeLog)
+        throws(PlatformError)
+    {
+        let reading = try Reading(path, limit: limit, allowsDamage: allowsDamage, on: platform)
+        (self.path, self.limit, found, damage) = (path, limit, reading.found, reading.damage)
         let journalPath = Self.journal(of: path)
         let asidePath = "\(path).broken-\(platform.wallTime.milliseconds)"
-        var file: KVConfigFile?
-        if let content {
-            do throws(RemotingError) {
-                file = try KVConfigFile(decoding: content)
-                if let byte = KVConfigFile.firstInvalidByte(in: content) {
-                    aside.append((asidePath, content))
-                    log.keyValuesNotText(path: path, aside: asidePath, byte: byte)
-                }
-            } catch {
+        if let content = reading.content {
+            if reading.fault != nil {
                 aside.append((asidePath, content))
-                log.keyValuesSetAside(path: path, aside: asidePath, error: error)
+                if damage == nil { log.keyValuesBlank(path: path) }
+            } else if let byte = KVConfigFile.firstInvalidByte(in: content) {
+                aside.append((asidePath, content))
+                log.keyValuesNotText(path: path, aside: asidePath, byte: byte)
             }
         }
         isUnfit = !aside.isEmpty
         isDamaged = isUnfit
-        found = KeyValueRecovery(content, file, journal: journal) {
-            try? platform.files.read(path + ".bak", limit: limit)
+        if let damage { log.storeDamaged(damage) }
+        if damage?.isInJournal == true, let journal = reading.journal {
+            aside.append(("\(journalPath).broken-\(platform.wallTime.milliseconds)", journal))
+            damagedJournalBytes = journal.count
         }
         if found.standing == .changed { log.keyValuesChanged(path: path) }
         if found.standing == .foreign || found.standing == .deleted && found.hasChanges {
@@ -75,7 +121,6 @@ struct KeyValueFiles {
         if !found.changes.isEmpty {
             log.journalReplayed(path: journalPath, keys: found.changes.map { "\($0.namespace)/\($0.key)" })
         }
-        if found.isJournalDamaged { log.journalDamaged(path: journalPath) }
     }
 
     /// Gives the gossip layer all values with their stamps, and names those that have lost theirs.
@@ -122,15 +167,5 @@ struct KeyValueFiles {
         for change in found.changes where !change.node.isEmpty { kept.stamps.record(change) }
         if found.forgotten > 0 { kept.stamps.forget(upTo: found.forgotten) }
         return kept
-    }
-}
-
-extension NodeOptions {
-    /// Reads the key-value files as a node does at its start, and changes nothing.
-    ///
-    /// - Throws: what would abort the start.
-    package func checkKeyValueFiles(on platform: any Platform) throws(PlatformError) {
-        guard !properties.kvConfigPath.isEmpty else { return }
-        _ = try KeyValueFiles.read(properties.kvConfigPath, limit: kvFileLimit, on: platform)
     }
 }

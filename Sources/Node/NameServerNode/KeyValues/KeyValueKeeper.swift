@@ -31,6 +31,8 @@ final class KeyValueKeeper {
     private var aside: [(path: String, content: [UInt8])]
     /// Whether kvConfig.json was damaged at the start.
     private let wasDamaged: Bool
+    /// Nil unless the store has lost key-values, and has not got them back.
+    private(set) var damage: KeyValueFiles.Damage?
     private var isSettingAside = false
     private var asideFails = false
 
@@ -56,6 +58,8 @@ final class KeyValueKeeper {
         (aside, wasDamaged) = (files.aside, files.isDamaged)
         journal = KeyValueJournal(files.found, isDamaged: files.isUnfit)
         image = KeyValueImage(copying: files.found.file, stamps: stamps)
+        damage = files.damage
+        if damage != nil { journal.keepFiles(journalBytes: files.damagedJournalBytes) }
         wake(at: node.platform.now)
     }
 
@@ -88,6 +92,14 @@ final class KeyValueKeeper {
     /// The gossip layer forgot deletions.
     func keep(forgotten stamp: UInt64) {
         journal.keep(forgotten: stamp)
+        wake(at: node.platform.now)
+    }
+
+    /// A peer or an import has brought the key-values back.
+    func repaired() {
+        guard let damage = damage.take() else { return }
+        node.log.storeRepaired(damage)
+        journal.replaceFiles()
         wake(at: node.platform.now)
     }
 
@@ -195,7 +207,7 @@ final class KeyValueKeeper {
     // MARK: kvConfig.json
 
     private func writeFile(_ now: Instant) {
-        if hasGivenUp { return }
+        if hasGivenUp || damage != nil { return }
         if let damaged = aside.last { return setAside(damaged) }
         guard let records = journal.beginCheckpoint(now: now, isLast: onClosed != nil) else { return }
         let image = image

@@ -1,6 +1,5 @@
 import Basics
 import Platform
-import Remoting
 
 // What an operator should know of the files of key-values.
 
@@ -13,13 +12,24 @@ extension NodeLog {
         return keys.count > namedKeys ? "\(shown) and \(keys.count - namedKeys) more" : shown
     }
 
-    func keyValuesSetAside(path: String, aside: String, error: RemotingError) {
+    func keyValuesBlank(path: String) {
+        logger.warning(
+            "the key-value file is empty. Its .bak file may have the previous content", metadata: ["file": "\(path)"])
+    }
+
+    func storeDamaged(_ damage: KeyValueFiles.Damage) {
         logger.error(
             """
-            the key-value file cannot be read and was renamed; starting without it. Repair and restore it, or delete \
-            it. The .bak file may have its previous content
+            the key-value store is damaged, so this node is not ready until a ready peer has sent its key-values. If none \
+            can, run hearsay admin kv import with a backup
             """,
-            metadata: ["file": "\(path)", "aside": "\(aside)", "error": "\(error)"])
+            metadata: ["event": "storage", "file": "\(damage.path)", "error": "\(damage.reason)"])
+    }
+
+    func storeRepaired(_ damage: KeyValueFiles.Damage) {
+        logger.notice(
+            "the key-value store is repaired; the damaged file is kept as *.broken-*",
+            metadata: ["event": "storage", "file": "\(damage.path)"])
     }
 
     func keyValuesNotText(path: String, aside: String, byte: Int) {
@@ -53,12 +63,6 @@ extension NodeLog {
 
     func journalReplayed(path: String, keys: [String]) {
         logger.notice("replayed the journal's writes of \(Self.named(keys))", metadata: ["file": "\(path)"])
-    }
-
-    func journalDamaged(path: String) {
-        logger.error(
-            "the key-value journal is damaged: changes from the last seconds before the node stopped may be missing",
-            metadata: ["file": "\(path)"])
     }
 
     func stampsUnreadable(path: String, error: PlatformError) {

@@ -29,6 +29,7 @@ package struct NodeSource {
         settings = try Self.withJavaOptions(overrides, &notices) {
             try NodeSettings(file: path, node: name, overrides: $0)
         }
+        guard settings.cluster.conflicts.isEmpty else { throw ConfigurationErrors(errors: settings.cluster.conflicts) }
         (file, rocketMQ, hasNodeList) = (path, nil, true)
         notices += settings.cluster.notices.map(\.description)
         for source in [try TLSProperties(.fromEnvironment).account, settings.fileAccount, overrides.account] {

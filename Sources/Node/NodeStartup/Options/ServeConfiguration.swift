@@ -30,15 +30,18 @@ package struct ServeConfiguration {
         let source = try source(of: command, running: running) {
             listen ?? Address(host: bind ?? $0.host, port: $0.port)
         }
-        var configuration = try ServeConfiguration(
-            source, format: command.logFormat, removesAsStock: command.stockRemoval)
-        if let listen { configuration.options.listen(at: listen) }
-        if let listen, source.rocketMQ != nil { configuration.options.gossip?.listen.host = listen.host }
-        if let bind { configuration.options.bind(to: bind) }
-        try configuration.apply(command)
-        try source.rocketMQ?.controller?.checkPorts(of: configuration.options)
-        configuration.options.shared = SharedSettings(configuration)
-        return configuration
+        return try ServeConfiguration(source, command)
+    }
+
+    /// The options of a node, with the flags that only `serve` has.
+    init(_ source: NodeSource, _ command: NodeFlags) throws {
+        try self.init(source, format: command.logFormat, removesAsStock: command.stockRemoval)
+        if let listen = command.listen { options.listen(at: listen) }
+        if let listen = command.listen, source.rocketMQ != nil { options.gossip?.listen.host = listen.host }
+        if let bind = command.bind { options.bind(to: bind) }
+        try apply(command)
+        try source.rocketMQ?.controller?.checkPorts(of: options)
+        options.shared = SharedSettings(self)
     }
 
     private static func source(
@@ -68,7 +71,7 @@ package struct ServeConfiguration {
     }
 
     /// The options of a node, without most of the flags that only `serve` has.
-    init(_ source: NodeSource, format: LogFormat? = nil, removesAsStock: Bool = false) throws {
+    private init(_ source: NodeSource, format: LogFormat?, removesAsStock: Bool) throws {
         let (cluster, node) = (source.settings.cluster, source.settings.node)
         self.source = source
         notices = source.notices

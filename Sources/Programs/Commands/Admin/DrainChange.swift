@@ -117,7 +117,7 @@ struct DrainChange {
 
     /// The result for a node that cannot take the change now.
     private func unable(_ node: NodeAnswer<NodeDrain>, at index: Int, gossipSpreads: Bool) -> Report.Node {
-        let isDown = !node.isAnswered && !readings[index].isUp
+        let isDown = !node.isAnswered && !readings[index].isUp && !readings[index].isRefusing
         return .init(node: node.node, result: gossipSpreads && isDown ? "byGossip" : "failed", remark: node.problem)
     }
 

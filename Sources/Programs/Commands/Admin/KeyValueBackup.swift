@@ -100,13 +100,15 @@ extension AdminCommand.KeyValues {
             var table = try read()
             let drains = (table[DrainMark.namespace] ?? [:]).sorted { $0.key < $1.key }
             if skipDrains { table[DrainMark.namespace] = nil }
-            let requests = table.sorted { $0.key < $1.key }.flatMap { namespace, values in
+            var requests = table.sorted { $0.key < $1.key }.flatMap { namespace, values in
                 values.sorted { $0.key < $1.key }.map {
                     RemotingCommand(
                         request: RequestCode.putKVConfig,
                         fields: ["namespace": namespace, "key": $0.key, "value": $0.value])
                 }
             }
+            // A node with a damaged store waits for this.
+            if !requests.isEmpty { requests[requests.count - 1]["hearsayEndsImport"] = "true" }
             let target = try admin.target()
             for (broker, value) in drains {
                 let line = printable(notice(about: broker, DrainMark(value: value)))

@@ -2,6 +2,7 @@ import Arguments
 import Basics
 import ClusterView
 import NodeReport
+import Platform
 import Remoting
 import RemotingTransport
 import TerminalText
@@ -19,7 +20,7 @@ extension ClusterTarget {
         for (node, answers) in zip(nodes, try answers(requests)) {
             if let found = Self.clusters(in: answers) {
                 clusters.formUnion(found)
-            } else if case .failure(.closed) = answers[0] {
+            } else if case .failure(.closed(let reason)) = answers[0], !reason.isAboutTLS {
                 down.append("\(node.name): \(answers[0].reason)")
             } else {
                 unchecked.append("\(node.name): \(answers[0].reason)")
@@ -104,4 +105,9 @@ extension AdminOptions {
             answer.code == ResponseCode.success ? nil : (answer.code, answer.remark ?? "no reason given")
         }
     }
+}
+
+extension CloseReason {
+    /// A node that fails verification runs, and may have the topic.
+    fileprivate var isAboutTLS: Bool { if case .secure = self { true } else { false } }
 }

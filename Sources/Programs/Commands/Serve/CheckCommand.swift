@@ -60,7 +60,6 @@ struct CheckCommand: ParsableCommand {
 
     private func checkCluster(_ file: String, _ overrides: SettingOverrides) throws {
         let configuration = try ClusterConfiguration.load(path: file, overrides: overrides)
-        try configuration.exitOnConflicts()
         let accountNotices = try checkAccounts(configuration)
         let named = nodes.isEmpty ? overrides["nodes.name"].map { [$0.text] } : nodes.flatMap { namesListed(in: $0) }
         let sources = try (named ?? configuration.nodes.filter { NodeCheck.isHere($0.listen) }.map(\.name)).map {
@@ -146,7 +145,8 @@ struct CheckCommand: ParsableCommand {
         let rules = configuration.access.rules
         if rules.sharesAdministration, !accounts.has(.administer) {
             notices.append(
-                "\(path): no account has the class administer, so administration is possible only from this host")
+                "\(path): no account has the class administer, so administration is possible only from 127.0.0.1 and ::1"
+            )
         }
         for requestClass in RequestClass.allCases where rules[requestClass].needsAccount {
             if !accounts.has(requestClass) {

@@ -25,7 +25,7 @@ struct ServeCommand: ParsableCommand {
             If lookups need an account (access.lookup.accounts), give --access-key and --secret-key-file so that the \
             node and its console (--http) can query the other nodes.
 
-            SIGHUP reloads the configuration and logs the settings that need a restart; if the configuration is \
+            hearsay reload, or SIGHUP, reloads the configuration and logs the settings that need a restart; if the configuration is \
             invalid, nothing changes. On SIGTERM or SIGINT the node answers the requests in flight and exits with 0. \
             A SIGINT that is ignored at the start, as in the background of a script, stays ignored. \
             On SIGQUIT, SIGUSR1 or SIGUSR2 it logs its state and keeps running.
@@ -76,7 +76,7 @@ struct ServeCommand: ParsableCommand {
             "Also allow all administration, including settings, from this network.",
             discussion:
                 "A network such as 10.0.0.0/8, or a single address. May be repeated. By default, settings can be "
-                + "changed only from this host; topics, key-values and write permissions from wherever brokers may "
+                + "changed only from 127.0.0.1 and ::1; topics, key-values and write permissions from wherever brokers may "
                 + "register.",
             valueName: "network"))
     var allowAdmin: [String] = []

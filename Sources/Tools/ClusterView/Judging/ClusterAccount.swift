@@ -87,7 +87,9 @@ struct ClusterAccount: Sendable {
 
     private mutating func update(_ index: Int, _ reading: NodeReading, at now: Instant) {
         let (name, wasUp) = (reading.name, model.nodes[index].reading.isUp)
-        if let error = reading.error, wasUp { note(.nodeDown, "down: \(error)", at: name) }
+        if let error = reading.error, wasUp {
+            note(.nodeDown, "\(reading.isRefusing ? reading.failureWord : "down"): \(error)", at: name)
+        }
         if reading.isUp, !wasUp, reportsReturns { note(.nodeUp, "up", at: name) }
         model.nodes[index] = ClusterModel.Node(reading: reading)
         guard let status = reading.status else { return }

@@ -78,7 +78,9 @@ package struct NodeReading: Sendable {
     package var isRefusing: Bool { !isHung && failure != .nodeDown }
 
     /// The word in a table of nodes for one that has not answered.
-    var failureWord: String { isHung ? "hung" : isRefusing ? "refusing" : "down" }
+    var failureWord: String {
+        isHung ? "hung" : failure == .nodeUnverified ? "unverified" : isRefusing ? "refusing" : "down"
+    }
 
     /// Whether brokers may not have registered yet.
     var hasJustStarted: Bool { (status?.uptimeMillis ?? .max) < Waits.settlingMillis }

@@ -9,7 +9,7 @@ import Remoting
 package enum Tampering: Hashable, Sendable {
     /// Somebody gives a key of `namespace` another value in kvConfig.json, or adds so many to the order of topics.
     case edit(key: Int), add(keys: Int)
-    /// kvConfig.json is deleted, or cut short.
+    /// kvConfig.json is deleted, or cut to nothing. Any other cut would abort the start of a node without peers.
     case deletion, cut
     /// The journal ends in bytes that are no record; the file of stamps has lost its end.
     case journal, stamps
@@ -78,7 +78,7 @@ final class Tamperer: Invariant {
             host.files[Self.path] = nil
             // A journal that has not heard of the first file yet cannot miss it.
             if found.standing == .asLeft { expected = [:] } else { mayLack = true }
-        case .cut: host.files[Self.path] = content.map { Array($0.prefix($0.count / 2)) }
+        case .cut: host.files[Self.path] = content.map { _ in [] }
         case .journal: host.files[Self.path + ".journal"]?.append(contentsOf: [0xFF, 0, 0x7F])
         case .stamps: host.files[Self.path + ".stamps"] = host.files[Self.path + ".stamps"]?.dropLast()
         }
