@@ -31,9 +31,7 @@ extension NameServerModel {
 
     /// Call it after the model has applied a registration.
     mutating func noteRepetition(of new: Registration, by sender: [String?]) {
-        // A registration without RocketMQ's mark of a round is a table of a broker that sets no mark, or else an increment.
-        noteGrowth(of: new, isTable: new.table.keys.contains("SELF_TEST_TOPIC"), by: sender)
-        noteGrowth(of: new, isTable: true, by: sender + [nil])
+        noteGrowth(of: new, by: sender)
         if new.id == 0 { masterConnections[new.name, default: [:]][new.connection] = now }
         guard let rules, new.id == 0, new.table.topics.count > 1 else {
             repetitions[sender] = nil
@@ -71,12 +69,13 @@ extension NameServerModel {
         }
     }
 
-    private mutating func noteGrowth(of new: Registration, isTable: Bool, by sender: [String?]) {
+    /// Only a registration with RocketMQ's mark of a round counts as a table here.
+    private mutating func noteGrowth(of new: Registration, by sender: [String?]) {
         guard let rules, new.id == 0 else {
             growths[sender] = nil
             return
         }
-        guard new.table.topics.count > 1, isTable else {
+        guard new.table.topics.count > 1, new.table.keys.contains("SELF_TEST_TOPIC") else {
             growths[sender]?.topics.formUnion(new.table.keys)
             return
         }

@@ -87,12 +87,12 @@ import Testing
         let node = CoreNode()
         var table = Registration().with { $0.topics = Self.table(1_000) }
         node.register(table)
-        for round in 1...30 {
-            for step in 0..<50 { table.topics[20 * step + round % 20] = Registration.topic("new-\(round)-\(step)") }
+        for round in 1...90 {
+            for step in 0..<10 { table.topics[100 * step + round] = Registration.topic("new-\(round)-\(step)") }
             table.version = Self.version(Int64(1 + round))
             node.register(table)
         }
-        #expect(node.core.counters.partlyReadBodies == 30)
+        #expect(node.core.counters.partlyReadBodies == 90)
     }
 
     /// How many topics are read depends on where the change lies in the table.

@@ -51,6 +51,23 @@ import Testing
     }
 
     /// The record forgets the topics of an old DataVersion, which the piece lacks.
+    /// Two batches of changes can look like a table that has grown.
+    @Test(arguments: [(["X", "Y"], 2, true), (["X", "Y"], 3, false), (["X", "Y", "Z"], 2, false)])
+    func withoutTheMarkOnlyARepetitionIsAProof(second: [String], version: Int64, isProof: Bool) {
+        func register(_ topics: [String], version: Int64) {
+            let registration = Registration().with {
+                ($0.name, $0.address, $0.version.counter) = ("broker-c", "10.0.0.5:10911", version)
+                $0.topics = topics.map { Registration.topic($0) }
+            }
+            node.register(registration, from: 5)
+        }
+        register(["Orders", "X"], version: 1)
+        register(["X", "Y"], version: 2)
+        node.pass(.seconds(16))
+        register(second, version: version)
+        #expect(node.writers("Orders") == (isProof ? "ABc" : "ABC"))
+    }
+
     @Test func aPieceAfterALongTimeIsNoProof() {
         register(Self.own + ["Orders", "X"], version: 2)
         for round in 0..<10 {

@@ -157,9 +157,11 @@ struct ReplicaTopics {
         inPieces = isPiece ? inPieces + total : total
         spans[spans.count - 1].count += ids.count - known
         if unnumbered > 0 { lastUnrecorded = currentSpan }
+        // Without the mark of a round, only a repetition tells a table from a batch of changes that has grown.
+        let mayContinue = marksRounds || total == lastCount && mayHaveNamedAll
         let mayEndRound = body.topicCount != 1 && mayEndRound(naming: named, names)
         (lastCount, mayHaveNamedAll) = (total, mayEndRound && total > 1 && unnumbered == 0)
-        followTable(naming: named, known: known)
+        followTable(naming: named, known: known, mayContinue: mayContinue)
         if mayEndRound {
             (hasTable, firstRegistered) = (true, max(firstRegistered, 1))
             // A round ends when a table or a piece has only topics of that round. A batch of changes is neither.
@@ -187,11 +189,11 @@ struct ReplicaTopics {
     }
 
     /// Updates `sinceTable` before the topics at these places move to the end. The record had `known` topics before.
-    private mutating func followTable(naming places: [Range<Int>], known: Int) {
+    private mutating func followTable(naming places: [Range<Int>], known: Int, mayContinue: Bool) {
         let lacking = sinceTable.map { count in
             places.reduce(count) { $0 - $1.clamped(to: known - count..<known).count }
         }
-        hasNamedAllSinceTable = lacking == 0
+        hasNamedAllSinceTable = lacking == 0 && mayContinue
         sinceTable = mayHaveNamedAll ? lastCount : unnumbered > 0 ? nil : lacking.map { $0 + lastCount }
     }
 
