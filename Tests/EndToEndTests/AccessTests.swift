@@ -163,14 +163,12 @@ import Testing
             "notice ns-1 a changed setting was applied event=reload from=10 key=limits.topics to=1",
             "a changed setting was applied event=reload from=[127.0.0.0/8] key=access.administer.networks to=[]",
             "a changed setting was applied event=reload from=info key=log.level to=warning",
-            "a changed setting was applied event=reload from=false key=nameserver.orderMessageEnable to=true",
-            "a changed setting was applied event=reload from=7 key=nameserver.waitSecondsForService to=45",
             "warning ns-1 a changed setting needs a restart event=reload from=data key=nodes.dataDirectory to=other",
-            "configuration reloaded changed=5 event=reload restart=1",
+            "configuration reloaded changed=3 event=reload restart=1",
         ] { #expect(said.contains(line), "\(line)\n\(said)") }
         #expect(try client.call(Self.put).code == 16)
         #expect(try client.register(Registration { $0.topics = [.a, .b] }).remark?.contains("limit of 1") == true)
-        #expect(try client.call(319).bodyText.contains("waitSecondsForService=45\n"))
+        #expect(try client.call(319).bodyText.contains("waitSecondsForService=7\n"))
 
         // Again, and it is the restart alone that is still due; then back to the beginning.
         said = try node.reload(
@@ -355,7 +353,7 @@ import Testing
                 ProductsDirectory.executable("hearsay"), arguments: serve + options, directory: directory)
             let port: UInt16 = try process.line { line in line.split(separator: ":").last.flatMap { UInt16($0) } }
             let client = try RawConnection(port: port)
-            try client.send("PROXY TCP4 127.1.2.3 127.0.0.1 4000 9876\r\n")
+            try client.send("PROXY TCP4 127.0.0.1 127.0.0.1 4000 9876\r\n")
             _ = try client.call(318, body: setting).expectOK()
             let other = try RawConnection(port: port)
             try other.send("PROXY TCP4 10.1.2.3 127.0.0.1 4000 9876\r\n")

@@ -58,8 +58,8 @@ import Testing
         let (path, content) = try damage(journal: journal)
         for _ in 0..<2 {
             try nodes[0].launch()
-            #expect(try nodes[0].running().waitForExit() == .exit(2))
-            #expect(try nodes[0].running().errorText.contains(path))
+            #expect(try nodes[0].process?.waitForExit() == .exit(2))
+            #expect(nodes[0].process?.errorText.contains(path) == true)
         }
         #expect(try Command(["check", directory.file("c.yaml"), "--node", "ns-0"]).status == .exit(2))
         #expect(FileManager.default.contents(atPath: path) == content)

@@ -118,7 +118,7 @@ import Testing
         #expect(
             status.contains("x:0 from 127.0.0.1 are refused: the RocketMQ cluster 'Staging' is not in"), "\(status)")
         #expect(status.contains(line) && status.contains("namesrvAddr") && !status.contains("TLS or"), "\(status)")
-        #expect(try get("/metrics").text.contains("setting=\"\(line)\""))
+        #expect(try get("/metrics").text.contains(#"{broker="x:0",host="127.0.0.1",reason="cluster"}"#))
         try configure(0, line)
         try nodes[0].reload()
         #expect(try !self.status().contains("are refused"))
@@ -134,7 +134,8 @@ import Testing
         try listed.register(own).expectOK()
         #expect(try unlisted.register(twin).code == 16 && unlisted.call(topicRequest(of: "a")).code == 16)
         #expect(try listed.route("New").code == 17 && listed.route("of-x").code == 17)
-        #expect(try !status().contains("are refused"))
+        #expect(try status().contains("the registrations of a:0 from 127.0.0.1 are refused"))
+        #expect(try !get("/metrics").text.contains("hearsay_refused_broker{"))
     }
 
     @Test(.slow) func aLapsedBrokerDoesNotReturn() throws {

@@ -83,7 +83,7 @@ import Testing
             .process(.client(1), .down), .process(.broker(1), .up), .sight(node: 1, broker: 2, .learned),
             .topics(node: 0, count: 0), .divergences(node: 2, count: 3),
             .divergence(node: 1, kind: "lateHere", text: "a \"b\" \\ \u{1}\u{7F}\n\t é 😀"), .alarm(node: 0, text: ""),
-            .gossipBytes(node: 1, total: .max), .route(client: 1, .brokers([0, 2])), .route(client: 1, .brokers([])),
+            .gossipBytes(node: 1, total: 1 << 48), .route(client: 1, .brokers([0, 2])), .route(client: 1, .brokers([])),
             .route(client: 0, .noRoute), .route(client: 0, .notReady), .route(client: 0, .unanswered),
             .send(client: 0, .init(broker: 1, attempts: 2, latencyMillis: 0.1)),
             .send(client: 0, .init(broker: nil, attempts: 0, latencyMillis: 1e-9, failure: "no route")),

@@ -62,7 +62,7 @@ import Testing
             #expect(refused.reason == .network)
             #expect(
                 refused.remark
-                    == "administration of settings is allowed from 127.0.0.0/8, ::1/128 only, not from 10.1.2.3: see access.administer.networks or serve --allow-admin"
+                    == "administration of settings is allowed from 127.0.0.1/32, ::1/128 only, not from 10.1.2.3: see access.administer.networks or serve --allow-admin"
             )
         }
     }

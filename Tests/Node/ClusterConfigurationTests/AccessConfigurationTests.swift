@@ -28,7 +28,7 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
         #expect(access.rules.lookup == .init(networks: Networks([ten, local]), needsAccount: true))
         // Nobody, and not everybody.
         #expect(access.rules.register == .init(networks: Networks([]), needsAccount: false))
-        #expect(access.rules.administer.networks == .loopback && access.rules.administer.needsAccount)
+        #expect(access.rules.administer.networks == .local && access.rules.administer.needsAccount)
         #expect(access.accountsFile == "etc/accounts.yaml")
         #expect(access.auditLog == "/var/log/audit.log")
     }
@@ -45,7 +45,7 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
     func administration(text: String, follows: Bool) throws {
         let rules = try parse(node + text).access.rules
         #expect(rules.sharesAdministration == follows)
-        #expect(rules.administer.networks == (text.contains("networks: []") ? Networks([]) : .loopback))
+        #expect(rules.administer.networks == (text.contains("networks: []") ? Networks([]) : .local))
     }
 
     @Test(

@@ -114,14 +114,16 @@ import Testing
         let bench = Bench(.protect)
         bench.answer()
         bench.end(.closed)
-        bench.effects = []
+        bench.wait(.seconds(3))
         bench.end(.rejected)
+        bench.effects = []
         for _ in 0..<150 {
             bench.wait(.seconds(1))
             bench.heartbeat()
             bench.end(.rejected)
         }
-        #expect(bench.dials == 2 && bench.probe == .rejectsCertificate && bench.state == .alive)
+        #expect(bench.dials == 2)
+        #expect(bench.probe == .rejectsCertificate && bench.state == .alive)
         let problems = bench.detector.portProblems(now: bench.now)
         #expect(problems.silent == [] && problems.unprobed == [Bench.id])
         let hasFailed = bench.detector.hasFailed(Bench.id)

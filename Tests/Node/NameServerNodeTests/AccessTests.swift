@@ -30,7 +30,7 @@ import Testing
         #expect(try distant.call(Self.put).code == 0)
         let refused = try distant.call(318, body: "waitSecondsForService=7\n")
         #expect(refused.code == 16)
-        #expect(refused.remark?.hasPrefix("administration of settings is allowed from 127.0.0.0/8") == true)
+        #expect(refused.remark?.hasPrefix("administration of settings is allowed from 127.0.0.1/32") == true)
         let found = lines(directory, 2)
         #expect(
             found.first?.contains("event=audit key=K namespace=N request=PUT_KV_CONFIG result=0 source=10.1.2.3")

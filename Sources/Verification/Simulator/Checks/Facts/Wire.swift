@@ -29,6 +29,8 @@ final class Wire {
         var answeredAt: Int64?
         /// A peer's last copy of the broker's registration, and the last one that came in a handover.
         var copiedAt: Int64?, handedOverAt: Int64?
+        /// The first copy, by which the node has learned the broker.
+        var firstCopiedAt: Int64?
         /// The latest start of a silence that came with a copy, and whether a copy came without one.
         var handedOverSilence: Int64?, wasCopiedWithoutSilence = false
         /// Whether a copy since the last answer has named no probe target, or a silent one.
@@ -222,6 +224,9 @@ final class Wire {
                 guard let broker = cluster.allBrokers.firstIndex(where: { $0.roles.contains(record.summary.identity) })
                 else { continue }
                 contacts[node][broker, default: Contact()].copiedAt = cluster.world.time
+                if contacts[node][broker]?.firstCopiedAt == nil {
+                    contacts[node][broker]?.firstCopiedAt = cluster.world.time
+                }
                 if kind != .item { contacts[node][broker]?.handedOverAt = cluster.world.time }
                 if let silence = record.silence?.wholeNanoseconds {
                     let earlier = contacts[node][broker]?.handedOverSilence ?? .min

@@ -159,7 +159,7 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
         if wire.sign == 0, !wire.wasCopiedWithoutSilence, let since = wire.handedOverSilence,
             (stopped - Self.probing...stopped).contains(since)
         {
-            return !isOutage || wire.handedOverAt ?? 0 > since + Self.suspect
+            return !isOutage || wire.firstCopiedAt ?? 0 > since + Self.suspect
         }
         if isOutage { return false }
         // Silence counts if the port answered until the end. It counts from a later copy if no peer has had only heartbeats.
