@@ -39,13 +39,13 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
     /// What a file says of administration is what it means; without a word it follows registrations.
     @Test(arguments: [
         ("", true), ("access: {administer: {}}\n", true), ("access: {administer: {accounts: false}}\n", false),
-        ("access: {administer: {networks: [127.0.0.0/8, '::1/128']}}\n", false),
+        ("access: {administer: {networks: [127.0.0.1, '::1/128']}}\n", false),
         ("access: {administer: {networks: []}}\n", false),
     ])
     func administration(text: String, follows: Bool) throws {
         let rules = try parse(node + text).access.rules
         #expect(rules.sharesAdministration == follows)
-        #expect(rules.administer.networks == (text.contains("networks: []") ? Networks([]) : .local))
+        #expect(rules.administer.networks.blocks == (text.contains("networks: []") ? [] : Networks.local.blocks))
     }
 
     @Test(
