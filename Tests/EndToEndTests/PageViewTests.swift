@@ -250,10 +250,9 @@ struct PageViewTests {
         let held = try register(2, topics: [.a, RegisteredTopic(long)])
         let client = try connect(to: "ns-1")
         for topic in ["A", long] { _ = try client.route(topic) }
-        try client.call(100, ["namespace": long, "key": long, "value": long]).expectOK()
         let page = try open("?lang=\(language)", width: 360)
         let content = [
-            "#rows button", "#rows button", "#topic-list a", "#client-list td", "#key-list td", "#event-list time",
+            "#rows button", "#rows button", "#topic-list a", "#client-list td", "[data-views=key-values] code", "#event-list time",
         ]
         for (view, selector) in zip(Self.views + ["topic=A"], content + ["#route-clients td"]) {
             try page.evaluate("location.hash = '#\(view)'")

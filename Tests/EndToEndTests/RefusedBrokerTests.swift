@@ -115,7 +115,8 @@ import Testing
         try nodes[0].reload()
         let hasLeft = try poll(within: .seconds(90), every: .milliseconds(200)) {
             try links[0].register(kept).expectOK()
-            #expect(try links[1].register(refused).code == 16)
+            // The node closes the first connection when the broker's timeout ends.
+            #expect(try nodes[0].connect().register(refused).code == 16)
             for text in [try status(), try Command(["explain", "b", "-n", nodes[0].address]).output] {
                 #expect(text.contains("are refused") && !text.contains(/silent|no node|disappeared/), "\(text)")
             }

@@ -9,10 +9,13 @@ With --named it advertises the name localhost, and registers from 127.0.0.2, as 
 
 import argparse
 import asyncio
+import contextlib
 import json
+import os
 import socket
 import ssl
 import struct
+import threading
 
 parser = argparse.ArgumentParser()
 parser.add_argument("node", type=int)
@@ -37,17 +40,31 @@ async def receive(reader):
     return json.loads(rest[:header]), rest[header:].decode()
 
 
-async def serve(reader, writer):
-    print("connection", flush=True)
+def serve(connection, context):
+    """It blocks, because asyncio closes a rejected connection without the TLS alert that brokers send."""
     denial = {"code": 1, "remark": "org.apache.rocketmq.acl.common.AclException: No accessKey is configured"}
-    while not reader.at_eof():
-        try:
-            header, body = await receive(reader)
-        except (asyncio.IncompleteReadError, ConnectionError):
-            break
-        print("probe", header["code"], body, flush=True)
-        writer.write(frame({"flag": 1, "opaque": header["opaque"], **(denial if options.acl else {"code": 0})}))
-    writer.close()
+    with contextlib.suppress(OSError, struct.error):
+        if context:
+            connection = context.wrap_socket(connection, server_side=True)
+        say("connection")
+        with connection, connection.makefile("rb") as stream:
+            while True:
+                length, size = struct.unpack(">II", stream.read(8))
+                rest = stream.read(length - 4)
+                header = json.loads(rest[:size])
+                say("probe", header["code"], rest[size:].decode())
+                answer = denial if options.acl else {"code": 0}
+                connection.sendall(frame({"flag": 1, "opaque": header["opaque"], **answer}))
+
+
+def accept(listener, context):
+    while True:
+        threading.Thread(target=serve, args=(listener.accept()[0], context), daemon=True).start()
+
+
+def say(*words):
+    """One write, so that the lines of threads do not mix."""
+    os.write(1, " ".join(map(str, words)).encode() + b"\n")
 
 
 async def main():
@@ -58,14 +75,15 @@ async def main():
         if options.trust:
             server.load_verify_locations(options.trust)
             server.verify_mode = ssl.CERT_REQUIRED if options.require else ssl.CERT_OPTIONAL
-            server.sni_callback = lambda *_: print("handshake", flush=True)
+            server.sni_callback = lambda *_: say("handshake")
         client.check_hostname, client.verify_mode = False, ssl.CERT_NONE
     # The node may dial this port at 127.0.0.1, where no other test must get it.
     reservation = socket.socket()
     if options.host != "127.0.0.1":
         reservation.bind(("127.0.0.1", 0))
-    listener = await asyncio.start_server(serve, options.host, reservation.getsockname()[1], ssl=server)
-    address = "{}:{}".format(*listener.sockets[0].getsockname())
+    listener = socket.create_server((options.host, reservation.getsockname()[1]))
+    threading.Thread(target=accept, args=(listener, server), daemon=True).start()
+    address = "{}:{}".format(*listener.getsockname())
     source = None
     if options.named:
         address, source = address.replace(options.host, "localhost"), ("127.0.0.2", 0)
@@ -78,7 +96,7 @@ async def main():
     while True:
         writer.write(frame({"code": 103, "flag": 0, "opaque": 1, "extFields": fields}, body))
         header, _ = await receive(reader)
-        print("registered", header["code"], flush=True)
+        say("registered", header["code"])
         await asyncio.sleep(0.2)
 
 

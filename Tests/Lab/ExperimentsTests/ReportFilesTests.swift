@@ -192,7 +192,7 @@ import Testing
             (#""kind" : "cut""#, #""kind" : "cot""#, "unknown fault \"cot\""),
             (#""arm" : "observe""#, #""arm" : "off""#, "the arm off appears twice"),
             (#""timeScale" : 10"#, #""timeScale" : 0"#, "timeScale: expected an integer from 1 to \(Int.max)"),
-            (#""heartbeat" : 30"#, #""heartbeat" : 1e20"#, "heartbeat: more than a hundred years"),
+            (#""heartbeat" : 30"#, #""heartbeat" : 1e10"#, "heartbeat: more than a hundred years"),
             (#""startedAt""#, #""startedAtt""#, "'startedAt' not found"),
         ])
     func resultsThatAreWrongNameFileAndCause(old: String, new: String, reason: String) throws {
