@@ -252,7 +252,8 @@ struct PageViewTests {
         for topic in ["A", long] { _ = try client.route(topic) }
         let page = try open("?lang=\(language)", width: 360)
         let content = [
-            "#rows button", "#rows button", "#topic-list a", "#client-list td", "[data-views=key-values] code", "#event-list time",
+            "#rows button", "#rows button", "#topic-list a", "#client-list td", "[data-views=key-values] code",
+            "#event-list time",
         ]
         for (view, selector) in zip(Self.views + ["topic=A"], content + ["#route-clients td"]) {
             try page.evaluate("location.hash = '#\(view)'")
