@@ -176,24 +176,33 @@ struct Situation {
             || command < after
     }
 
+    /// True time of the last such command, unless a registration has ended it.
+    private func lastInForce(_ matches: (OperatorCommand) -> Bool) -> Int64? {
+        let times = cluster.administrator.deeds.filter { matches($0.command) }
+            .map { max($0.time, cluster.truth.wire.arrival(of: $0.command) ?? 0) }
+        return times.max().flatMap { hasEnded($0) ? nil : $0 }
+    }
+
     /// Whether a command at any node can have given the group these queues, and the broker has not ended it.
     func isCommanded(_ difference: RouteDifference) -> Bool {
         let (name, topic, isSend) = (broker.replica.name, difference.topic, difference.use == .send)
-        let times = cluster.administrator.deeds.filter {
-            switch $0.command {
-            case .wipeWritePermission(name): isSend && difference.own == 0
+        let wipe = lastInForce {
+            if case .wipeWritePermission(name) = $0 { isSend && difference.own == 0 } else { false }
+        }
+        // The operator wants no sends there, so a wipe that outlasts a change of the topic harms no client.
+        if wipe != nil { return true }
+        let command = lastInForce {
+            switch $0 {
             case .addWritePermission(name): isSend && difference.own > 0
             case .deleteTopic(topic), .deleteTopicOfCluster(topic, _): difference.own == 0
             // It also grants the write permission, which can outlast its queues.
             case .registerTopic(topic, name, let queues): difference.own == queues || isSend && difference.own > 0
             default: false
             }
-        }.map { max($0.time, cluster.truth.wire.arrival(of: $0.command) ?? 0) }
-        guard let command = times.max(), !hasEnded(command) else { return false }
+        }
+        guard let command else { return false }
         // Gossip compares contents, so it does not show a change that the broker has taken back.
         let change = history.changedAt(topic, at: broker)
-        // A change that was made out of the node's reach comes only with the next whole table.
-        if change < reachesBroker, now < reachesBroker + broker.registrationPeriod.wholeNanoseconds { return true }
         return command >= change || wire.registeredAt.map { $0 < change && history.isAsAt($0, topic, broker) } == true
     }
 }
