@@ -14,7 +14,7 @@ extension NameServerNode {
     /// access and accounts, views, TLS, how long connections may idle, `http.brokerMetrics`, the list of nodes, the gossip keys, who may
     /// gossip; and the level of the log.
     ///
-    /// Certificates and accounts are read anew even if their names are the same.
+    /// Certificates and accounts are reloaded even if their names are the same.
     ///
     /// - Throws: when certificates or accounts cannot be used, a port cannot be opened, or the node is stopping; then nothing has changed.
     package func reconfigure(_ new: NodeOptions, level: LogLevel) throws(PlatformError) {
