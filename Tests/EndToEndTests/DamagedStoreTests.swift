@@ -5,29 +5,16 @@ import Testing
 
 /// A node whose kvConfig.json or journal has lost key-values.
 @Suite(.ownThread) struct DamagedStoreTests {
-    private let directory = TemporaryDirectory()
-    private let ports: [(listen: PortReservation, http: PortReservation, gossip: PortReservation)]
-    private let nodes: [ClusterMember]
+    private let pair: NodePair
+    private var directory: TemporaryDirectory { pair.directory }
+    private var ports: [NodePair.Ports] { pair.ports }
+    private var nodes: [ClusterMember] { pair.nodes }
     private var store: String { directory.file("data/ns-0/kvConfig.json") }
 
-    init() throws {
-        ports = try (0..<2).map { _ in (try PortReservation(), try PortReservation(), try PortReservation()) }
-        nodes = ports.enumerated().map { [directory] index, ports in
-            ClusterMember(
-                name: "ns-\(index)", reservation: ports.listen,
-                arguments: ["serve", "--config", directory.file("c.yaml"), "--node", "ns-\(index)"],
-                greeting: "boot success")
-        }
-    }
+    init() throws { pair = try NodePair() }
 
     private func configure(mode: String) throws {
-        let entries = ports.enumerated().map { index, ports in
-            "  - {name: ns-\(index), listen: '\(ports.listen.address)', http: '\(ports.http.address)', "
-                + "gossip: '\(ports.gossip.address)'}\n"
-        }
-        try directory.write(
-            "nodes:\n\(entries.joined())gossip: {mode: '\(mode)', period: 100ms}\ntimings: {heartbeat: 1s, scan: 1s, expiry: 4s}\n",
-            to: "c.yaml")
+        try pair.configure(mode: mode, "timings: {heartbeat: 1s, scan: 1s, expiry: 4s}")
     }
 
     private func run(_ words: String...) throws -> Command {

@@ -4,28 +4,15 @@ import Testing
 
 /// What operators see of refused brokers. A PROXY header or a loopback source stands for another host.
 @Suite(.ownThread) struct RefusedBrokerTests {
-    private let directory = TemporaryDirectory()
-    private let ports: [(listen: PortReservation, http: PortReservation, gossip: PortReservation)]
-    private let nodes: [ClusterMember]
+    private let pair: NodePair
+    private var directory: TemporaryDirectory { pair.directory }
+    private var ports: [NodePair.Ports] { pair.ports }
+    private var nodes: [ClusterMember] { pair.nodes }
 
-    init() throws {
-        ports = try (0..<2).map { _ in (try PortReservation(), try PortReservation(), try PortReservation()) }
-        nodes = ports.enumerated().map { [directory] index, ports in
-            ClusterMember(
-                name: "ns-\(index)", reservation: ports.listen,
-                arguments: ["serve", "--config", directory.file("c.yaml"), "--node", "ns-\(index)"],
-                greeting: "boot success")
-        }
-    }
+    init() throws { pair = try NodePair() }
 
     private func configure(mode: String = "off", _ more: String = "") throws {
-        let entries = ports.enumerated().map { index, ports in
-            "  - {name: ns-\(index), listen: '\(ports.listen.address)', http: '\(ports.http.address)', "
-                + "gossip: '\(ports.gossip.address)'}\n"
-        }
-        try directory.write(
-            "nodes:\n\(entries.joined())gossip: {mode: '\(mode)', period: 100ms}\ntimings: {heartbeat: 2s}\n\(more)\n",
-            to: "c.yaml")
+        try pair.configure(mode: mode, "timings: {heartbeat: 2s}\n\(more)")
     }
 
     /// Its port is a reserved one on loopback, so that no probe leaves the host.
