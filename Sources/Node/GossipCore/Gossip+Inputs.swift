@@ -73,6 +73,7 @@ extension Gossip {
         let replica = settings.hash.replica(identity)
         guard let (entry, rivals) = learned.offerJudged(replica, isAdmitted: isAdmitted) else { return }
         guard isAdmitted else { return postpone(entry.item, now: now) }
+        consultations.copyAdmitted(replica, now: now)
         let registeredAt = witnesses.reports(at: now).registeredAt(replica)
         for rival in rivals { witnesses.superseded(rival, by: identity, at: registeredAt, now: now) }
     }

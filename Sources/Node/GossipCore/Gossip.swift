@@ -392,7 +392,7 @@ package struct Gossip: ~Copyable {
         case .tombstones(let tombstones): witnesses.received(tombstones, from: peer, tables, now: now)
         case .signsRequest(let request): consultations.answer(request, from: peer, tables, now: now)
         case .signs(let answer): consultations.received(answer, from: peer, now: now)
-        case .doubts(let doubts): consultations.received(doubts, from: peer)
+        case .doubts(let doubts): consultations.received(doubts, from: peer, now: now)
         case .marks(let digests): marks.received(digests, from: peer)
 
         case .handoverRequest(let request): transfer.answer(request, from: peer, tables, now: now)

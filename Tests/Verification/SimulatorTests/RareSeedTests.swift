@@ -47,6 +47,8 @@ struct RareSeedTests {
         (170_000_258, .protect, 1_200),
         // Two brokers share a name and an address, and the one with the older connection is ignored.
         (170_000_399, .protect, 1_020),
+        // One peer reports a kill to a starting node, just before another hands it the broker.
+        (176_000_078, .replicate, nil),
     ]
 
     @Test(.slow, arguments: runs)

@@ -2,6 +2,7 @@
 // requested, as heartbeats are (rule R2), and only for the brokers that the detector asks about.
 //
 // A peer that is paused or disconnected misses a doubt. So the refusals of brokers that have left are sent again on each new link.
+// A node that starts can get them before another peer hands it the broker, so it keeps them for that.
 
 import Basics
 
@@ -10,6 +11,8 @@ final class Consultations: GossipPart {
     private final class LinkState: PeerState {
         /// The pending requests, the oldest first.
         var rounds: [Round] = []
+        /// When the peer reported the refusal of each replica that this node did not know.
+        var earlyRefusals: [UInt64: Instant] = [:]
     }
 
     let context: GossipContext
@@ -43,11 +46,27 @@ final class Consultations: GossipPart {
     /// The replica has registered here.
     func registered(_ replica: UInt64) { if !refusedAt.isEmpty { refusedAt[replica] = nil } }
 
+    /// The registry has admitted a copy of the replica.
+    func copyAdmitted(_ replica: UInt64, now: Instant) {
+        for peer in peers {
+            guard let time = links[peer].earlyRefusals.removeValue(forKey: replica), isRecent(time, now: now) else {
+                continue
+            }
+            pass(.doubt(.refused, peer: peer.number), about: replica)
+        }
+    }
+
+    /// After that time, a broker that is still dead is handed over as silent.
+    private func isRecent(_ refusal: Instant, now: Instant) -> Bool { now - refusal < settings.brokersReturn }
+
     func pendingRequests(to peer: Peer) -> [Round] { links[peer].rounds }
 
     func prune(before instant: Instant) {
         askedAt = askedAt.filter { $0.value >= instant }
         answers = answers.filter { askedAt[$0.key] != nil }
+        for peer in peers {
+            links[peer].earlyRefusals = links[peer].earlyRefusals.filter { isRecent($1, now: instant) }
+        }
         refusedAt = refusedAt.filter { $0.value + GossipLimits.refusalReports >= instant }
     }
 
@@ -116,8 +135,12 @@ final class Consultations: GossipPart {
         }
     }
 
-    func received(_ doubts: GossipMessage.Doubts, from peer: Peer) {
+    func received(_ doubts: GossipMessage.Doubts, from peer: Peer, now: Instant) {
         for report in doubts.reports {
+            let isUnknown = own.replica(hash: report.replica) == nil && learned[report.replica] == nil
+            if isUnknown, report.doubt == .refused, links[peer].earlyRefusals.count < GossipLimits.departures {
+                links[peer].earlyRefusals[report.replica] = now
+            }
             if report.doubt != .unresolved { witnesses.lostConnection(to: report.replica, at: peer) }
             passConnection(of: report.replica)
             pass(.doubt(report.doubt, peer: peer.number), about: report.replica)
