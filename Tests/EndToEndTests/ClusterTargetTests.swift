@@ -17,7 +17,9 @@ import Testing
         #expect(put.status == .exit(status) && put.output.contains("done\(extent) to ns-2 and ns-3"), "\(put)")
         #expect(try poll { try client.call(101, ["namespace": "space", "key": "key"]).code == code })
         let all = try run(cluster, "admin", "kv", "put", "space", "key", "value", "--all-nodes")
-        #expect(all.lines == ["ns-1: done", "ns-2: done", "ns-3: done"] && all.errors.isEmpty, "\(all)")
+        #expect(
+            all.lines.map { $0.prefix(10) } == ["ns-1: done", "ns-2: done", "ns-3: done"] && all.errors.isEmpty,
+            "\(all)")
         try client.call(101, ["namespace": "space", "key": "key"]).expectOK()
         for command in ["status", "diff", "events"] {
             #expect(try run(cluster, command).errors.contains("leaves out ns-2 (\(cluster.nodes[1].address)) and ns-3"))
@@ -38,7 +40,9 @@ import Testing
         ] as [([String], [Int32])])
     func aChangeAtOneNodeSucceedsOnlyIfGossipCopiesIt(modes: [String], statuses: [Int32]) throws {
         let cluster = try GossipCluster.started(GossipCluster.Plan(modes: modes))
-        let changes = ["drain broker-a", "admin kv put N k v", "admin perm wipe broker-b", "admin topic delete orders"]
+        let changes = [
+            "drain broker-a", "admin kv put N k v", "admin perm wipe broker-b", "admin topic delete orders --force",
+        ]
         for (change, status) in zip(changes, statuses) {
             let words = change.split(separator: " ").map(String.init)
             let command = try Command(words + ["-n", cluster.nodes[0].address, "--timeout", "20s"])

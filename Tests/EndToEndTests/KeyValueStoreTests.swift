@@ -10,7 +10,8 @@ import Testing
 
     @Test(
         arguments: [
-            ([], "this import drains broker-a with --force,", 4), (["--json"], "this import drains broker-a", 4),
+            (["--with-drains"], "this import drains broker-a with --force.", 4), (["--json"], "is not imported", 6),
+            ([], "the drain of broker-a is not imported", 6),
             (["--skip-drains"], "the drain of broker-a is not imported", 6),
         ] as [([String], String, Int64)])
     func anImportNamesItsDrains(flags: [String], message: String, permission: Int64) throws {

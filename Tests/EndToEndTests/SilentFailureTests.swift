@@ -41,7 +41,7 @@ import Testing
         let node = try NameServerProcess()
         let (broker, place) = (try node.connect(), address(node))
         try broker.register(.replica(0, "127.0.0.1:10")).expectOK()
-        let deletion = try run("admin", "topic", "delete", "A", "-n", place)
+        let deletion = try run("admin", "topic", "delete", "A", "--force", "-n", place)
         #expect(deletion.status == .exit(0) && deletion.text.contains("last registered by broker-a"), "\(deletion)")
         try broker.call(
             104, ["clusterName": "C", "brokerName": "broker-a", "brokerId": "0", "brokerAddr": "127.0.0.1:10"]

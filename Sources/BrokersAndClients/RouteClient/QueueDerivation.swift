@@ -43,6 +43,18 @@ package enum QueueDerivation {
         return limited(sorted.map { ($0.brokerName, count($0)) }, topic)
     }
 
+    /// The first item of an `orderTopicConf` that is not `broker:count`; nil if there is none. Java's client fails on such an item.
+    package static func malformedItem(inOrder text: String) -> Substring? {
+        var items = text.split(separator: ";", omittingEmptySubsequences: false)
+        // Java's `split` drops these.
+        while items.last?.isEmpty == true { items.removeLast() }
+        return items.first { item in
+            let parts = item.split(separator: ":", omittingEmptySubsequences: false)
+            return parts.count != 2 || parts[0].isEmpty || item.contains(where: \.isWhitespace)
+                || Int32(parts[1]) ?? -1 < 0
+        }
+    }
+
     private static func orderedQueues(of topic: String, _ text: String) -> [MessageQueue] {
         limited(
             text.split(separator: ";").compactMap { item in

@@ -160,11 +160,11 @@ package struct NameServer: ~Copyable {
         case RequestCode.getAllTopicListFromNameServer, RequestCode.getTopicsByCluster, RequestCode.getUnitTopicList,
             RequestCode.getHasUnitSubTopicList, RequestCode.getHasUnitSubUnunitTopicList:
             try TopicLists.answer(header, arrival, &registry, &output)
-        case RequestCode.putKVConfig: return try keyValues.write(putting: header, arrival, limits)
+        case RequestCode.putKVConfig: return try keyValues.write(putting: header, arrival, limits, &output)
         case RequestCode.getKVConfig: try keyValues.answerValue(header, arrival, &output)
         case RequestCode.deleteKVConfig: return keyValues.write(deleting: header, arrival, &output)
         case RequestCode.getKVListByNamespace: try keyValues.answerList(header, arrival, &output)
-        case RequestCode.updateNameServerConfig: try updateProperties(body, arrival, &output, &directives)
+        case RequestCode.updateNameServerConfig: try updateProperties(header, body, arrival, &output, &directives)
         case RequestCode.getNameServerConfig: printProperties(arrival, &output)
         case RequestCode.getNodeStatus: StatusReport.answer(header, arrival, &self, &output)
         case RequestCode.getDrain: try DrainReport.answer(header, arrival, &self, &output)

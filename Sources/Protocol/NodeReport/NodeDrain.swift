@@ -25,6 +25,8 @@ package struct NodeDrain: Decodable, Sendable {
     package var isFull: Bool?
 
     package var topicCount: Int
+    /// True if all its queues have the permission that `perm add` gives.
+    package var isAllReadWrite: Bool?
     package var lastWritable: [String]
     package var lastWritableIn: [Scope]?
     package var ordered: [String]

@@ -4,10 +4,8 @@
 /// know this form deletes nothing.
 package enum QueueDeletion {
     package static let topicField: StaticString = "hearsayTopic"
-    /// With this field, the node answers in the same way, but changes nothing.
-    package static let checkField: StaticString = "hearsayChecks"
     /// In the answer: `true`, or `false` if the node did not have the queues.
     package static let foundField: StaticString = "found"
-    /// With this field in EXPLAIN_TOPIC, a node that knows the request sets `TopicState.deletesQueues`.
+    /// With this field in EXPLAIN_TOPIC, a node that knows the request sets `TopicState.deletesQueues`, `presence` and `masters`.
     package static let abilityField: StaticString = "deletesQueues"
 }

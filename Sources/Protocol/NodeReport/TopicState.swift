@@ -11,6 +11,33 @@ package struct TopicState: Codable, Sendable {
         }
     }
 
+    /// Whether the node has anything of a topic that a deletion would remove.
+    package enum Presence: String, Codable, Sendable {
+        /// It has queues of the topic, or remembers a broker that had some.
+        case present
+        /// It has had the topic.
+        case deleted
+        case never
+    }
+
+    /// A running master with queues in the topic's route.
+    package struct Master: Codable, Sendable {
+        package var broker: String, cluster: String
+        /// Whether its last whole table, or a registration since, has the topic.
+        package var hasTopic: Bool
+        /// Whether its last registration has the topic.
+        package var isNamedLast: Bool
+        /// The age of that registration, and the time within which a whole table is due.
+        package var ageMillis: Int64, periodMillis: Int64
+
+        package init(
+            broker: String, cluster: String, hasTopic: Bool, isNamedLast: Bool, ageMillis: Int64, periodMillis: Int64
+        ) {
+            (self.broker, self.cluster, self.hasTopic, self.isNamedLast) = (broker, cluster, hasTopic, isNamedLast)
+            (self.ageMillis, self.periodMillis) = (ageMillis, periodMillis)
+        }
+    }
+
     package var uptimeMillis: Int64
     /// The clients that the answer is about.
     package var view: String?
@@ -39,6 +66,9 @@ package struct TopicState: Codable, Sendable {
     package var closedGroups: [String]?
     /// True if the request has `QueueDeletion.abilityField`.
     package var deletesQueues: Bool?
+    /// Only with that field, and for the request's `clusterName`. Nil if the node cannot tell.
+    package var presence: Presence?
+    package var masters: [Master]?
 
     package init(uptimeMillis: Int64) { self.uptimeMillis = uptimeMillis }
 

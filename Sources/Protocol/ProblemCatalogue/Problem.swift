@@ -971,8 +971,10 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "各节点上 {subject} 的残留队列不一致[（{topics*}）]：{nodes*} 仍列出其 Master 已不再注册的队列"),
                 advice: Text(
                     "nothing, if the topics were removed there on purpose: the difference ends when all nodes have restarted. "
-                        + "Otherwise hearsay doctor <TOPIC> prints the repair; run it before you restart another node",
-                    "如果这些 Topic 是有意移除的，则无需处理，所有节点重启后差异即消失。否则请在重启其他节点之前运行 hearsay doctor <TOPIC>，查看修复命令。"),
+                        + "Otherwise hearsay doctor <TOPIC> prints the repair; run it before you restart another node"
+                        + "[. Another node was asked to delete this topic; to finish that, run {deletion}]",
+                    "如果这些 Topic 是有意移除的，则无需处理，所有节点重启后差异即消失。否则请在重启其他节点之前运行 hearsay doctor <TOPIC>，查看修复命令。[该 Topic 已在其他节点上删除；要完成删除，请运行 {deletion}]"
+                ),
                 several: Text(
                     "the nodes differ in stale queues of {count} broker groups[ ({topics*})], which their masters no longer register",
                     "各节点上 {count} 个 Broker 组的残留队列不一致[（{topics*}）]，其 Master 已不再注册这些队列"))

@@ -1,6 +1,8 @@
+import Basics
 import Doctor
 import NodeReport
 import Remoting
+import TerminalText
 
 /// All that one round reads: first the NameServers, and then the masters.
 struct ClusterReading {
@@ -20,15 +22,27 @@ struct ClusterReading {
         servers = try NameServerSurvey(topics: topics, access)
         let cluster = try request.cluster(among: servers.groups)
         let own = servers.groups.filter { $0.cluster == cluster }
-        let lost = servers.lost.filter { $0.cluster == cluster }.map(\.name)
+        let lost = servers.lost.filter { $0.cluster == cluster && request.chooses($0.name) }.map(\.name)
         if !lost.isEmpty { warnings = ["warning: this leaves out \(listed(lost)), which disappeared in the last hour"] }
         // A group without a master counts here, because each plan names it.
-        if own.count < request.masters {
+        if let absence = try absence(of: request.brokers, isAwaited: request.wait != nil) {
+            shortage = absence
+        } else if own.count < request.masters {
             shortage = Fault(reason: shortage(in: cluster, own, wanted: request.masters), isTemporary: true)
         } else {
             facts = try read(topics, in: cluster, request, access)
             try addConsumerGroups(request, access)
         }
+    }
+
+    /// Why the broker groups of `--broker` cannot get a topic; nil if the NameServers list them all.
+    private func absence(of brokers: [String], isAwaited: Bool) throws(TopicRequest.Mistake) -> Fault? {
+        let known = servers.groups.map(\.name)
+        guard !known.isEmpty, let name = brokers.first(where: { !known.contains($0) }) else { return nil }
+        let hint = nearestName(to: name, among: known).map { "; did you mean '\(clipped($0))'?" } ?? ""
+        let reason = "no NameServer lists a broker '\(clipped(name))'\(hint)"
+        guard isAwaited || servers.lost.contains(where: { $0.name == name }) else { throw .init(description: reason) }
+        return Fault(reason: reason, isTemporary: true)
     }
 
     private func shortage(in cluster: String?, _ own: [BrokerGroup], wanted: Int) -> String {
@@ -65,14 +79,20 @@ struct ClusterReading {
         let slaves = Dictionary(uniqueKeysWithValues: servers.groups.map { ($0.name, $0.slaves) })
         let clusters = Dictionary(uniqueKeysWithValues: servers.groups.map { ($0.name, $0.cluster) })
         return topics.map { topic in
+            // A master that was not chosen counts as the cluster's only if it may have the topic.
             func of(own: Bool) -> [Holding] {
-                servers.groups.filter { ($0.cluster == cluster) == own }.compactMap { holdings[topic]?[$0.name] }
+                servers.groups.compactMap { group in
+                    guard let holding = holdings[topic]?[group.name] else { return nil }
+                    let isOwn = group.cluster == cluster && (request.chooses(group.name) || [holding].missing.isEmpty)
+                    return isOwn == own ? holding : nil
+                }
             }
             return TopicFacts(
                 name: topic, own: of(own: true), foreign: of(own: false), clusters: clusters,
                 routes: servers.routes[topic] ?? [],
                 hasOrderEntry: orderEntries[topic] ?? .success(false), departure: departures[topic],
-                cluster: request.cluster, nameServers: servers.list, slaves: slaves, closedGroups: closed[topic] ?? [])
+                cluster: request.cluster, nameServers: servers.list, slaves: slaves, closedGroups: closed[topic] ?? [],
+                drained: servers.drained)
         }
     }
 

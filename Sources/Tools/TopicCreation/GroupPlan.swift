@@ -1,3 +1,4 @@
+import Basics
 import ClusterView
 import Doctor
 import Remoting
@@ -13,13 +14,19 @@ struct GroupPlan {
     /// Why nothing may be written.
     private(set) var faults: [Fault]
 
+    var changes: [PlannedChange] {
+        grouped(missing, by: \.name).map { PlannedChange(.createGroup, $0[0].name, at: $0.map(\.master.name)) }
+    }
+
     /// - Parameter masters: the cluster's masters that have answered.
-    init(_ groups: [String], on masters: [Master], _ plans: [TopicPlan], _ tables: Readings<GroupTable>) {
+    init(_ request: TopicRequest, on masters: [Master], _ plans: [TopicPlan], _ tables: Readings<GroupTable>) {
         faults = masters.compactMap { tables[$0]?.fault }
         let isFIFO = plans.contains(where: \.config.isFIFO)
         // Elsewhere, a heartbeat may have created the group with default settings.
         let holders = plans.flatMap { $0.sources + $0.kept.map(\.master) }.distinct
-        for group in groups {
+        // A later run must not stop an application's start.
+        let mustBeOrdered = !request.isForced && plans.contains { $0.config.isFIFO && $0.facts.copies.isEmpty }
+        for group in request.groups {
             let model = tables.model(of: group, among: holders) ?? tables.model(of: group, among: masters)
             // A master that was not read may have the group, with other settings.
             if model == nil { faults += plans.flatMap(\.facts.own.faults) }
@@ -32,9 +39,10 @@ struct GroupPlan {
                 isFIFO && LooseJSON(tables[$0]?.value?.settings[group] ?? settings)[Self.orderKey].text == "false"
             }
             if unordered.isEmpty { continue }
-            lines.append(
-                "warning: group \(group): it is not ordered on \(unordered.names), so gRPC consumers can get FIFO messages "
-                    + "out of order; set \(Self.orderKey) with \(groupUpdate)")
+            let reason =
+                "group \(group): it is not ordered on \(unordered.names), so gRPC consumers can get FIFO messages out of "
+                + "order; \(mustBeOrdered ? "add --force to accept that, or " : "")set \(Self.orderKey) with \(groupUpdate)"
+            if mustBeOrdered { faults.append(Fault(reason: reason)) } else { lines.append("warning: \(reason)") }
         }
         // The type of a topic that has failed may be unknown, and a group is never changed later.
         let failed = plans.filter { !$0.faults.isEmpty }

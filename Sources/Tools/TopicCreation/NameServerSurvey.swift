@@ -54,6 +54,8 @@ struct NameServerSurvey {
     private(set) var unreadRoutes: Set<String> = []
     /// Groups that Hearsay's nodes have removed within the last hour.
     private(set) var lost: [NodeStatus.Lost] = []
+    /// Groups with a drain mark at any node.
+    private(set) var drained: Set<String> = []
 
     /// The addresses of all NameServers, as `-n` takes them.
     let list: String
@@ -100,6 +102,7 @@ struct NameServerSurvey {
         // Under a forced drain, the loss of an only master's topic is a partial outage.
         outages = statuses.compactMap(\.topics).flatMap { ($0.outages ?? []) + ($0.partialOutages ?? []) }
         deleted = Set(statuses.flatMap { ($0.topics?.deleted ?? [:]).keys })
+        drained = Set(statuses.flatMap { $0.drained ?? [] }.map(\.name))
         lost = statuses.flatMap { $0.lost ?? [] }.filter { table[$0.name] == nil }
     }
 

@@ -36,10 +36,18 @@ extension TopicPlan {
         return lines
     }
 
+    /// The same for programs; nil if there is nothing to write.
+    var change: PlannedChange? {
+        targets.isEmpty ? nil : PlannedChange(spreads ? .spreadTopic : .createTopic, name, at: targets.map(\.name))
+    }
+
     func remarks(on request: TopicRequest) -> [String] {
         guard faults.isEmpty else { return [] }
         var remarks: [String] = []
         let (closed, untyped) = (finished.filter { !$0.isWritable }, kept.filter { $0.type == nil })
+        for master in targets where facts.drained.contains(master.name) {
+            remarks.append("\(clipped(master.name)) is drained, so producers avoid its queues until the drain ends")
+        }
         if !closed.isEmpty {
             remarks.append(
                 "it stays unwritable on \(closed.names); if that is not intended, use \(topicUpdate(name, nameServers: facts.nameServers))"

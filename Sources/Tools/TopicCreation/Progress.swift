@@ -25,6 +25,8 @@ final class Progress {
         states.compactMapValues { if case .failed(let faults) = $0 { faults } else { nil } }
     }
 
+    var hasWritten: Bool { !written.isEmpty }
+
     func isOpen(_ topic: String) -> Bool { if case .open = states[topic] { true } else { false } }
     func open(_ plans: [TopicPlan]) -> [TopicPlan] { plans.filter { isOpen($0.name) } }
     func begin(_ topic: String) { states[topic] = .open }

@@ -18,6 +18,10 @@ package final class TopicCreation {
         package var complete: [String]
         /// Why the others are not complete, one line for each reason.
         package var problems: [String]
+        /// The writes that no check has refused.
+        package var plan: [PlannedChange]
+        /// Whether a master has confirmed a write.
+        package var changed: Bool
     }
 
     /// The next registration, at most 30 s later, brings a route that a NameServer has missed.
@@ -32,6 +36,7 @@ package final class TopicCreation {
     private let spread: Spread
     /// By topic: the plan that this run is carrying out. A spread keeps its first plan.
     private var begun: [String: TopicPlan] = [:]
+    private var changes: [PlannedChange] = []
 
     /// - Parameter output: gets the plans, the progress and the warnings, line by line.
     package init(_ request: TopicRequest, access: any ClusterAccess, output: @escaping (String) -> Void) {
@@ -63,7 +68,8 @@ package final class TopicCreation {
         }
         return Outcome(
             complete: request.names.filter { !request.isDryRun && failed[$0] == nil },
-            problems: Fault.lines(failed) + Fault.lines(try spread.abandon(unfinished.filter(\.spreads))))
+            problems: Fault.lines(failed) + Fault.lines(try spread.abandon(unfinished.filter(\.spreads))),
+            plan: changes, changed: progress.hasWritten || !tables.created.isEmpty)
     }
 
     private var timeLeft: Duration { max(.zero, (request.wait ?? .zero) - access.elapsed) }
@@ -84,6 +90,7 @@ package final class TopicCreation {
         var open: [TopicPlan] { progress.open(plans) }
         announce(plans)
         try createGroups(for: plans, on: reading.masters)
+        note(open.filter { begun[$0.name]?.spreads != true }.compactMap(\.change))
         var routed: [String: Int] = [:]
         if !request.isDryRun {
             for plan in open where !plan.targets.isEmpty && begun[plan.name]?.spreads != true {
@@ -106,6 +113,8 @@ package final class TopicCreation {
         }
     }
 
+    private func note(_ new: [PlannedChange]) { changes += new.filter { !changes.contains($0) } }
+
     private func announce(_ plans: [TopicPlan]) {
         for plan in plans {
             progress.fail(plan.name, plan.faults)
@@ -127,9 +136,12 @@ package final class TopicCreation {
     private func createGroups(for plans: [TopicPlan], on masters: [Master]) throws {
         let open = progress.open(plans)
         if request.groups.isEmpty || open.isEmpty { return }
-        let plan = GroupPlan(request.groups, on: masters, plans, try tables.read(at: masters, for: request.groups))
+        let plan = GroupPlan(request, on: masters, plans, try tables.read(at: masters, for: request.groups))
         var faults = plan.faults
-        if faults.isEmpty { plan.lines.forEach(progress.print) }
+        if faults.isEmpty {
+            plan.lines.forEach(progress.print)
+            note(plan.changes)
+        }
         if faults.isEmpty, !request.isDryRun {
             faults = try tables.create(plan.missing)
             for group in request.groups {

@@ -6,6 +6,7 @@ struct TopicFacts {
     /// Of each broker group of the cluster, in the order of their names.
     var own: [Holding]
     /// Of the broker groups of other clusters that its routes list. Clients use those as part of the same topic.
+    /// Also of the masters that lack it, and that `--broker` has not chosen.
     var foreign: [Holding] = []
     /// The RocketMQ cluster of each broker group.
     var clusters: [String: String] = [:]
@@ -22,6 +23,8 @@ struct TopicFacts {
     var slaves: [String: [String]] = [:]
     /// See `TopicState.closedGroups`.
     var closedGroups: Set<String> = []
+    /// The broker groups with a drain mark at any node.
+    var drained: Set<String> = []
 
     var copies: [Copy] { (own + foreign).copies }
 

@@ -1,7 +1,7 @@
 import Doctor
 import NodeReport
 
-/// What the user wants: these topics on every master of one cluster.
+/// What the user wants: these topics on the masters of one cluster.
 package struct TopicRequest {
     package enum MessageType: String, CaseIterable, Sendable {
         case normal, fifo, delay, transaction
@@ -24,6 +24,8 @@ package struct TopicRequest {
     let names: [String]
     /// The consumer groups that every master must have, likewise.
     let groups: [String]
+    /// The broker groups that get the topics, likewise; empty for all.
+    let brokers: [String]
     /// Nil if the NameServers must know only one cluster.
     package var cluster: String?
     /// Nil accepts the counts of existing copies.
@@ -37,12 +39,12 @@ package struct TopicRequest {
     /// How often consumers fetch their routes.
     package var pollPeriod = Duration.seconds(30)
     package var spreads = false
-    /// Whether to go on if another cluster has the topic, or if a check of a spread is denied.
+    /// Whether to go on if another cluster has the topic, a check of a spread is denied, or a FIFO topic's group is unordered.
     package var isForced = false
     package var isDryRun = false
 
-    package init(names: [String], groups: [String] = []) {
-        (self.names, self.groups) = (Self.tidy(names), Self.tidy(groups))
+    package init(names: [String], groups: [String] = [], brokers: [String] = []) {
+        (self.names, self.groups, self.brokers) = (Self.tidy(names), Self.tidy(groups), Self.tidy(brokers))
     }
 
     /// A name from a file with Windows line ends has a carriage return.
@@ -75,6 +77,10 @@ package struct TopicRequest {
             throw Mistake(description: "--queues must be 1 to \(Self.queueCounts.upperBound)")
         }
         if masters < 1 { throw Mistake(description: "--masters must be at least 1") }
+        if brokers.contains("") { throw Mistake(description: "--broker is empty") }
+        if !brokers.isEmpty, masters > brokers.count {
+            throw Mistake(description: "--masters is \(masters), but --broker names only \(listed(brokers))")
+        }
         if cluster == "" { throw Mistake(description: "--cluster is empty") }
     }
 
@@ -82,12 +88,19 @@ package struct TopicRequest {
     func cluster(among groups: [BrokerGroup]) throws(Mistake) -> String? {
         let taken = Set(groups.flatMap { [$0.name, $0.cluster, "\($0.cluster)_REPLY_TOPIC"] })
         if let name = names.first(where: taken.contains) { throw Self.reserved(name) }
-        let clusters = Set(groups.map(\.cluster))
+        let chosen = groups.filter { chooses($0.name) }
+        if let cluster, !brokers.isEmpty, let other = chosen.first(where: { $0.cluster != cluster }) {
+            throw Mistake(description: "\(clipped(other.name)) belongs to the cluster \(clipped(other.cluster))")
+        }
+        let clusters = Set(chosen.map(\.cluster))
         guard cluster != nil || clusters.count < 2 else {
             throw Mistake(description: "there are several clusters (\(listed(clusters))); choose one with --cluster")
         }
         return cluster ?? clusters.first
     }
+
+    /// Whether this broker group may get the topics.
+    func chooses(_ group: String) -> Bool { brokers.isEmpty || brokers.contains(group) }
 
     private static func reserved(_ name: String) -> Mistake {
         Mistake(description: "\(name) is reserved for a system topic of RocketMQ; choose another name")

@@ -152,10 +152,10 @@ import Testing
     /// Health checks stand on the exit status; who wants more says so.
     @Test func onlyTheStrictFailForIt() {
         let status = ClusterStatus(cluster: "c", [Self.node(1, [Self.slave], events: Self.old)])
-        #expect(status.exitStatus == 0 && status.strictExitStatus == 1)
+        #expect(status.conclusion.exitStatus == 0 && status.strictConclusion.exitStatus == 1)
         let acting = ClusterStatus(cluster: "c", [Self.node(1, [Self.slave], Self.without("acting"))])
-        #expect(acting.strictExitStatus == 0)
-        #expect(ClusterStatus(cluster: "c", [silent(1)]).strictExitStatus == 2)
+        #expect(acting.strictConclusion.exitStatus == 0)
+        #expect(ClusterStatus(cluster: "c", [silent(1)]).strictConclusion.exitStatus == 2)
         let lines = status.lines(colour: false)
         #expect(
             Array(lines.prefix(4) + lines.suffix(1)) == [
@@ -173,11 +173,11 @@ import Testing
             #"{"mode":"observe","state":"ready","peers":[{"name":"ns-2","connected":true,"agrees":false}]}"#
         let agreeing = disagreeing.replacing("false", with: "true")
         let first = ClusterStatus(cluster: "c", [ours(1, all, gossip: disagreeing), ours(2, all)])
-        #expect(first.model.mayBeUnderWay && first.exitStatus == 1)
+        #expect(first.model.mayBeUnderWay && first.conclusion.exitStatus == 1)
         let second = ClusterStatus(cluster: "c", [ours(1, all, gossip: agreeing), ours(2, [])], after: first)
-        #expect(!second.model.mayBeUnderWay && second.exitStatus == 0)
+        #expect(!second.model.mayBeUnderWay && second.conclusion.exitStatus == 0)
         let third = ClusterStatus(cluster: "c", [ours(1, all, gossip: disagreeing), ours(2, all)], after: first)
-        #expect(third.exitStatus == 1 && third.nodes[0].peers[0].agrees == false)
+        #expect(third.conclusion.exitStatus == 1 && third.nodes[0].peers[0].agrees == false)
     }
 
     /// Released versions have this field whenever two digests were compared.
@@ -186,6 +186,6 @@ import Testing
             #"{"mode":"protect","state":"ready","totals":{"learned":1},"peers":[{"name":"ns-2","connected":true,"agrees":false}]}"#
         let status = ClusterStatus(
             cluster: "c", [ours(1, [Self.fine], uptime: 5_000, gossip: copying), ours(2, [Self.fine])])
-        #expect(status.exitStatus == 0 && status.nodes[0].peers[0].agrees == false)
+        #expect(status.conclusion.exitStatus == 0 && status.nodes[0].peers[0].agrees == false)
     }
 }

@@ -54,7 +54,7 @@ import Testing
                 "",
                 "NOT OK: ns-2 is isolated: no peer answers it, and it receives no heartbeats (and 1 more)",
             ])
-        #expect(status.exitStatus == 1)
+        #expect(status.conclusion.exitStatus == 1)
     }
 
     private static let outcomes: [([NodeReading], Int32)] = [
@@ -67,7 +67,7 @@ import Testing
 
     @Test(arguments: outcomes)
     func exitStatus(_ nodes: [NodeReading], _ status: Int32) {
-        #expect(ClusterStatus(cluster: "c", nodes).exitStatus == status)
+        #expect(ClusterStatus(cluster: "c", nodes).conclusion.exitStatus == status)
     }
 
     @Test func json() throws {

@@ -312,7 +312,7 @@ import Testing
                 Self.node(1, [Self.late], outage: .unreachableTopics), Self.node(2, [Self.fine]),
                 Self.node(3, [Self.fine]),
             ])
-        #expect(status.exitStatus(failingOn: .critical) == 0 && status.strictExitStatus == 1)
+        #expect(status.conclusion(failingOn: .critical).exitStatus == 0 && status.strictConclusion.exitStatus == 1)
         #expect(status.findings.allSatisfy { $0.advice.hasPrefix("check that the broker's namesrvAddr lists") })
     }
 

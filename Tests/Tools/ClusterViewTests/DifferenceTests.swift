@@ -74,7 +74,7 @@ extension DifferenceTracker {
     func summaryAndStatus(_ up: Int, _ nodes: Int, _ differs: Bool, _ summary: String, _ status: Int32) {
         let report = report(differs ? [difference(.unreachable, "ns-2")] : [], up: up, of: nodes)
         #expect(DifferenceTable(width: nil, colour: false).lines(report)[0].hasPrefix(summary))
-        #expect(report.exitStatus == status)
+        #expect(report.conclusion.exitStatus == status)
     }
 
     // MARK: From one look to the next

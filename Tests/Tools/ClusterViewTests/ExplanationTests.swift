@@ -75,7 +75,7 @@ import Testing
                 "  ns-0, ns-2, ns-3, ns-4, ns-6, ns-8 and ns-9 receive no heartbeats from a:0 (for 2 m 20 s)",
                 "    to do: check that the namesrvAddr of a:0 lists ns-0, ns-2, ns-3, ns-4, ns-6, ns-8 and ns-9, then the network from a:0 to those nodes, then their logs",
             ])
-        #expect(explanation.exitStatus == 1)
+        #expect(explanation.conclusion.exitStatus == 1)
         #expect(explanation.errors == ["ns-7": "no answer in time"])
     }
 
@@ -91,12 +91,12 @@ import Testing
         ]
         let explanation = BrokerExplanation(broker, nodes)
         #expect(explanation.replicas.map(\.id) == ids)
-        #expect(explanation.exitStatus == status)
+        #expect(explanation.conclusion.exitStatus == status)
     }
 
     @Test func aNodeThatDoesNotAnswerDoesNotServe() {
-        #expect(BrokerExplanation("a", [ours(1, [broker("a", 0, age: 1)]), silent(2)]).exitStatus == 1)
-        #expect(BrokerExplanation("a", [silent(1), silent(2)]).exitStatus == 2)
+        #expect(BrokerExplanation("a", [ours(1, [broker("a", 0, age: 1)]), silent(2)]).conclusion.exitStatus == 1)
+        #expect(BrokerExplanation("a", [silent(1), silent(2)]).conclusion.exitStatus == 2)
     }
 
     @Test func aColonMayBelongToTheName() {

@@ -41,7 +41,9 @@ import Testing
         #expect(found[0].text.hasSuffix("ns-1 has no gossip connection to ns-2: no connection within 3000 ms"))
         let status = ClusterStatus(cluster: "demo", nodes)
         #expect(status.problemGroups.map(\.headline) == ["ns-2 has no gossip connection to ns-1 and ns-3"])
-        #expect(status.exitStatus == 1 && status.nodes.map(\.differsFrom) == [["ns-2"], ["ns-1", "ns-3"], ["ns-2"]])
+        #expect(
+            status.conclusion.exitStatus == 1
+                && status.nodes.map(\.differsFrom) == [["ns-2"], ["ns-1", "ns-3"], ["ns-2"]])
     }
 
     /// Nodes of other versions do not say since when: they have run for an hour.

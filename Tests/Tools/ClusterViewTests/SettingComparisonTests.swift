@@ -65,7 +65,9 @@ import Testing
         let model = ClusterModel(cluster: "demo", readings: readings)
         let status = ClusterStatus(model)
         #expect(model.findings.map(\.text) == lines && model.findings.allSatisfy { $0.level == .warning }, "\(name)")
-        #expect(status.exitStatus == 0 && status.strictExitStatus == (lines.isEmpty ? 0 : 1), "\(name)")
+        #expect(
+            status.conclusion.exitStatus == 0 && status.strictConclusion.exitStatus == (lines.isEmpty ? 0 : 1),
+            "\(name)")
         #expect(ClusterComparison.differences(readings).isEmpty, "\(name)")
     }
 

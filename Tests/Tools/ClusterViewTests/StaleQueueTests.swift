@@ -63,13 +63,13 @@ import Testing
 
     @Test(arguments: cases) func status(queues: [Queues?], isNotice: Bool) {
         let status = ClusterStatus(cluster: "", readings(["T": queues]))
-        #expect(status.strictExitStatus == (isNotice ? 0 : 1), "\(status.verdict)")
+        #expect(status.strictConclusion.exitStatus == (isNotice ? 0 : 1), "\(status.verdict)")
         #expect(status.findings.contains { $0.kind == .staleQueues } == isNotice)
     }
 
     @Test func aRealDifferenceInTheSameGroupNamesOnlyItsOwnTopics() {
         let status = ClusterStatus(cluster: "", readings(["Old": [nil, .stale, .stale], "T": [nil, .open, .open]]))
-        #expect(status.strictExitStatus == 1 && status.model.differences.map(\.topics) == [["T"]])
+        #expect(status.strictConclusion.exitStatus == 1 && status.model.differences.map(\.topics) == [["T"]])
         #expect(status.findings.map(\.problem) == [.routesDiffer, .staleQueues])
         #expect(status.findings.map(\.members) == [["T"], ["Old"]])
         #expect(
@@ -103,7 +103,7 @@ import Testing
             return reading
         }
         let status = ClusterStatus(cluster: "", readings)
-        #expect(status.strictExitStatus == (isNotice ? 0 : 1))
+        #expect(status.strictConclusion.exitStatus == (isNotice ? 0 : 1))
         #expect(status.findings.map(\.kind) == (isNotice ? [.staleQueues] : []))
     }
 

@@ -130,7 +130,7 @@ import Testing
     @Test func apachesThatAgree() throws {
         let stage = try Stage(2)
         let report = try stage.search()
-        #expect(report.differences == [] && report.exitStatus == 0)
+        #expect(report.differences == [] && report.conclusion.exitStatus == 0)
         #expect(report.comparedBrokers == 2 && report.comparedTopics == 15)
         #expect(report.nodes.map(\.software) == ["RocketMQ 5.3.3", "RocketMQ 5.3.3"])
         // Nothing differs: nothing is read again.
@@ -155,7 +155,7 @@ import Testing
                 "missing broker-a:1 ns-1,ns-3|ns-2 -", "topic Smoke on broker-a ns-1,ns-3|ns-2 -",
                 "permission broker-a ns-1,ns-3|ns-2 -", "keyValue ORDER_TOPIC_CONFIG/Orders ns-3|ns-1,ns-2 -",
             ])
-        #expect(report.exitStatus == 1)
+        #expect(report.conclusion.exitStatus == 1)
         #expect(report.differences[2].topics.count == 14)
         // Read three times, but only what differs: 15 topics each time, none of them equal.
         #expect(stage.servers[0].count(RequestCode.getBrokerClusterInfo) == 3)
@@ -182,7 +182,7 @@ import Testing
             return .response(to: request, code: 0, body: Array(body.utf8))
         }
         let report = try stage.search(topics: .none)
-        #expect(report.differences == [] && report.exitStatus == 0)
+        #expect(report.differences == [] && report.conclusion.exitStatus == 0)
         #expect(stage.servers[1].count(RequestCode.getBrokerClusterInfo) == readings + 1)
     }
 
@@ -227,7 +227,7 @@ import Testing
         let report = try stage.search(nodes: nodes)
         #expect(report.differences.map(\.row) == ["unreachable ns-2 ns-1,ns-3|ns-2 -"])
         #expect(report.differences[0].text.contains("ECONNREFUSED"))
-        #expect(report.exitStatus == 1 && report.comparedTopics == 15)
+        #expect(report.conclusion.exitStatus == 1 && report.comparedTopics == 15)
     }
 
     @Test func noNodeAtAll() throws {
@@ -235,12 +235,13 @@ import Testing
         let nodes = stage.nodes
         for server in stage.servers { server.stop() }
         let report = try stage.search(nodes: nodes)
-        #expect(report.exitStatus == 2 && report.differences.count == 2)
+        #expect(report.conclusion.exitStatus == 2 && report.differences.count == 2)
     }
 
     @Test func oneNodeIsNotCompared() throws {
         let report = try Stage(1).search()
-        #expect(report.exitStatus == 0 && report.notes == ["there is only one node: nothing to compare it with"])
+        #expect(
+            report.conclusion.exitStatus == 0 && report.notes == ["there is only one node: nothing to compare it with"])
     }
 
     /// A node lost while routes are compared is not asked for each of the other topics, and is said to be silent.

@@ -75,7 +75,9 @@ import Testing
         let (readings, exitStatus, verdict) = Self.cases[index]
         let status = ClusterStatus(cluster: "", readings)
         #expect(status.verdict == verdict)
-        #expect(status.exitStatus == exitStatus && status.strictExitStatus == (verdict.hasPrefix("OK") ? 0 : 1))
+        #expect(
+            status.conclusion.exitStatus == exitStatus
+                && status.strictConclusion.exitStatus == (verdict.hasPrefix("OK") ? 0 : 1))
         #expect(readings.count > 1 || !status.lines(colour: false).contains { $0.contains("down") })
     }
 

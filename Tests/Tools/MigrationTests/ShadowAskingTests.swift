@@ -1,6 +1,7 @@
 // How the comparison asks, seen from a stand-in NameServer.
 
 import Basics
+import ClusterView
 import EventLoop
 import Platform
 import Remoting
@@ -78,7 +79,7 @@ private final class StandIn: RemotingServerHandler {
         options.rate = 10_000
         options.sign = { $0["AccessKey"] = "me" }
         let (report, server) = try report(topics: 30, options: options)
-        #expect(report.exitStatus == 0 && report.topics == 30 && report.groups == 1)
+        #expect(report.conclusion.exitStatus == 0 && report.topics == 30 && report.groups == 1)
         let routes = server.asked.filter { $0.code == RequestCode.getRouteInfoByTopic }
         #expect(routes.count == 60 && Set(routes.compactMap { $0["topic"] }).count == 30)
         #expect(routes.count { $0["acceptStandardJsonOnly"] == "true" && $0.version == RemotingVersion.v5_3_3 } == 30)
@@ -96,7 +97,7 @@ private final class StandIn: RemotingServerHandler {
             reference.keepsRoutes = true
         }
         #expect(server.held == 2 * ShadowOptions.topicsInFlight)
-        #expect(report.exitStatus == 2 && report.reference.error != nil && report.candidate.error == nil)
+        #expect(report.conclusion.exitStatus == 2 && report.reference.error != nil && report.candidate.error == nil)
     }
 
     /// Apache's fails now and then while brokers register: it is asked again, a few times.
@@ -104,6 +105,6 @@ private final class StandIn: RemotingServerHandler {
         let (report, _) = try report(topics: 1, options: ShadowOptions()) { reference, _ in
             reference.failures = failures
         }
-        #expect(report.exitStatus == status)
+        #expect(report.conclusion.exitStatus == status)
     }
 }

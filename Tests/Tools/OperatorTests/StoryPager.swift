@@ -47,7 +47,7 @@ final class StoryPager {
         }
         failingSince = failing
         let status = ClusterStatus(model)
-        guard status.exitStatus(failingOn: .critical) == 0 else { return [] }
+        guard status.conclusion(failingOn: .critical).exitStatus == 0 else { return [] }
         return failing.filter { now - $0.value > (cluster.mode == .off ? Self.withoutProbes : Self.minute) }
             .map { "sends to \($0.key) have failed for \(now - $0.value) s without a page: \(status.verdict)" }.sorted()
     }

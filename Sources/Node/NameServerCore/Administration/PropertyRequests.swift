@@ -1,4 +1,5 @@
 import Basics
+import NodeReport
 import Remoting
 
 // UPDATE_NAMESRV_CONFIG (318) and GET_NAMESRV_CONFIG (319): protocol.md 2.20, 2.21, 5.4.
@@ -14,9 +15,11 @@ package struct SettingsWrite: Sendable {
 
 extension NameServer {
     mutating func updateProperties(
-        _ body: UnsafeRawBufferPointer, _ arrival: Arrival, _ output: inout ByteWriter,
-        _ directives: inout [Directive]
+        _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ arrival: Arrival,
+        _ output: inout ByteWriter, _ directives: inout [Directive]
     ) throws(RequestError) {
+        let checked = header.field(ChangeCheck.subjectField)
+        let body = checked ?? body
         if body.isEmpty { return output.answer(arrival) }
         let text: PropertiesText
         do throws(RemotingError) {
@@ -40,6 +43,7 @@ extension NameServer {
                     + "\(origin.advice(for: later)); nothing changed")
         }
         let remark = remark(on: changes)
+        if checked != nil { return output.answer(arrival, remark: remark) }
         if changed != properties {
             registrations.completeSteps(of: nil, &registry, &directives)
             registry.properties = changed

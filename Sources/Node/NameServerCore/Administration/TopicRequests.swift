@@ -39,7 +39,7 @@ extension NameServer {
         }
         let cluster = header.string("clusterName").flatMap { $0.isEmpty ? nil : $0 }
         let isFound = try TopicEdits.checkDeletion(ofQueues: name, at: group, in: cluster, registry)
-        if header.field(QueueDeletion.checkField) != nil { return isFound }
+        if header.field(ChangeCheck.field) != nil { return isFound }
         if isFound { TopicEdits.deleteQueues(of: name, at: group, arrival, &registry, &directives) }
 
         // A node that has restarted may lack the queues, and still remember the group for this topic.

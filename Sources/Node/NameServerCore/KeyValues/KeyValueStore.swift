@@ -1,4 +1,5 @@
 import Basics
+import NodeReport
 import Remoting
 
 /// The key-value configuration: namespace, key, value (protocol.md 2.2, 5.5). The cost of a change does not depend on the size.
@@ -101,11 +102,13 @@ struct KeyValueStore {
 
     // MARK: Requests
 
-    mutating func write(putting header: borrowing CommandHeader, _ arrival: Arrival, _ limits: NameServerLimits)
-        throws(RequestError) -> Handled
-    {
-        guard let namespace = header.string("namespace"), let key = header.string("key") else {
-            throw RequestError("namespace or key is null")
+    mutating func write(
+        putting header: borrowing CommandHeader, _ arrival: Arrival, _ limits: NameServerLimits,
+        _ output: inout ByteWriter
+    ) throws(RequestError) -> Handled {
+        let checkedKey = header.string(ChangeCheck.subjectField)
+        guard let namespace = header.string("namespace"), let key = checkedKey ?? header.string("key") else {
+            throw RequestError(ChangeCheck.missingKeyRemark)
         }
         let value = header.string("value")
         var change = KeyValueChange(namespace: namespace, key: key, value: value)
@@ -117,7 +120,9 @@ struct KeyValueStore {
         if isCopied || isDrain, let limit = room.limit(exceededBy: reservation(for: change)) {
             throw RequestError(limit.refusal)
         }
-        return store(change, growth: growth, isDeletion: false, arrival)
+        if checkedKey == nil { return store(change, growth: growth, isDeletion: false, arrival) }
+        output.answer(arrival)
+        return .done
     }
 
     func answerValue(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter)

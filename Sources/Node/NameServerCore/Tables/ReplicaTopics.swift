@@ -90,6 +90,9 @@ struct ReplicaTopics {
     /// The topics of the last registration.
     var lastNamed: ArraySlice<TopicID> { ids.suffix(lastCount) }
 
+    /// The topics of the last whole table, and of all registrations since, as far as they are known.
+    var sinceLastTable: ArraySlice<TopicID> { ids.suffix(max(sinceTable ?? 0, current.count)) }
+
     /// The topics that only an earlier DataVersion has named.
     var outdated: ArraySlice<TopicID> {
         ids.prefix(spans.reduce(0) { $0 + ($1.namedAt == .distantFuture ? 0 : $1.count) })

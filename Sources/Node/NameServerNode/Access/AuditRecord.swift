@@ -72,7 +72,7 @@ struct AuditRecord {
 
     private static let shown: [(field: StaticString, name: String)] = [
         ("namespace", "namespace"), ("key", "key"), ("brokerName", "broker"), ("topic", "topic"),
-        ("clusterName", "cluster"), (QueueDeletion.topicField, "queuesOf"), (QueueDeletion.checkField, "checkOnly"),
+        ("clusterName", "cluster"), (QueueDeletion.topicField, "queuesOf"), (ChangeCheck.field, "checkOnly"),
     ]
 
     private static func arguments(

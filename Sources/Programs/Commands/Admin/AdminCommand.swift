@@ -16,8 +16,12 @@ struct AdminCommand: ParsableCommand {
             every address that may register brokers, and changes to settings only from its own host (access.administer \
             in cluster.yaml).
 
-            Exits with 0 if every node succeeded, 1 if a node refused or did not answer, 2 for a usage error. A change \
-            also exits with 1 if the cluster has a node that gets it neither directly nor by gossip; add --all-nodes.
+            A change first reads the nodes, and writes only if there is something to do. With --dry-run it makes the \
+            same checks, and prints its plan.
+
+            Exits with 0 if every node succeeded, 1 if a node refused or did not answer, 2 for a usage error or a name \
+            that no node knows. A change also exits with 1 if its plan is refused, or if the cluster has a node that \
+            gets it neither directly nor by gossip; add --all-nodes.
 
               hearsay admin kv put ORDER_TOPIC_CONFIG orders broker-a:8 --config cluster.yaml
               hearsay admin perm wipe broker-a --namesrv '10.0.0.1:9876;10.0.0.2:9876'
@@ -40,8 +44,7 @@ struct AdminCommand: ParsableCommand {
             func run() throws {
                 let request = RemotingCommand(
                     request: RequestCode.getKVConfig, fields: ["namespace": namespace, "key": key])
-                let target = try admin.target()
-                try admin.send(request, to: target) { ["value": $0["value"] ?? ""] }
+                try admin.read(request, at: admin.target()) { ["value": $0["value"] ?? ""] }
             }
         }
 
@@ -50,14 +53,11 @@ struct AdminCommand: ParsableCommand {
             @Argument(help: "The namespace, such as ORDER_TOPIC_CONFIG.") var namespace: String
             @Argument(help: "The key.") var key: String
             @Argument(help: "The value.") var value: String
-            @OptionGroup var admin: AdminOptions
+            @Flag(help: "Also write an order of a topic that clients cannot parse.") var force = false
+            @OptionGroup var change: ChangeOptions
 
             func run() throws {
-                let target = try admin.target()
-                try admin.send(
-                    RemotingCommand(
-                        request: RequestCode.putKVConfig,
-                        fields: ["namespace": namespace, "key": key, "value": value]), to: target)
+                try ChangeRun.perform(KeyValueUpdate(table: [namespace: [key: value]], isForced: force), change)
             }
         }
 
@@ -65,15 +65,9 @@ struct AdminCommand: ParsableCommand {
             static let configuration = CommandConfiguration(abstract: "Delete a key.")
             @Argument(help: "The namespace, such as ORDER_TOPIC_CONFIG.") var namespace: String
             @Argument(help: "The key.") var key: String
-            @OptionGroup var admin: AdminOptions
+            @OptionGroup var change: ChangeOptions
 
-            func run() throws {
-                let target = try admin.target()
-                try target.checkKnown(namespace: namespace)
-                try admin.send(
-                    RemotingCommand(
-                        request: RequestCode.deleteKVConfig, fields: ["namespace": namespace, "key": key]), to: target)
-            }
+            func run() throws { try ChangeRun.perform(KeyDeletion(namespace: namespace, key: key), change) }
         }
 
         struct List: ParsableCommand {
@@ -82,10 +76,9 @@ struct AdminCommand: ParsableCommand {
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
-                let request = RemotingCommand(
-                    request: RequestCode.getKVListByNamespace, fields: ["namespace": namespace])
-                let target = try admin.target()
-                try admin.send(request, to: target) { try KVTable.decode($0.body)?.table }
+                try admin.read(RemotingCommand(listing: namespace), at: admin.target()) {
+                    try KVTable.decode($0.body)?.table
+                }
             }
         }
     }
@@ -101,31 +94,17 @@ struct AdminCommand: ParsableCommand {
                 abstract:
                     "Remove the write permission from a broker's topics until they change. For maintenance, use drain.")
             @Argument(help: "The broker's name.") var broker: String
-            @OptionGroup var admin: AdminOptions
+            @OptionGroup var change: ChangeOptions
 
-            func run() throws {
-                let target = try admin.target()
-                try target.checkKnown(broker, as: .broker)
-                try admin.send(
-                    RemotingCommand(request: RequestCode.wipeWritePermOfBroker, fields: ["brokerName": broker]),
-                    to: target
-                ) { ["topics": $0["wipeTopicCount"] ?? "?"] }
-            }
+            func run() throws { try ChangeRun.perform(PermissionChange(broker: broker, grants: false), change) }
         }
 
         struct Add: ParsableCommand {
             static let configuration = CommandConfiguration(abstract: "Restore a broker's write permission.")
             @Argument(help: "The broker's name.") var broker: String
-            @OptionGroup var admin: AdminOptions
+            @OptionGroup var change: ChangeOptions
 
-            func run() throws {
-                let target = try admin.target()
-                try target.checkKnownOrRemembered(broker: broker)
-                try admin.send(
-                    RemotingCommand(request: RequestCode.addWritePermOfBroker, fields: ["brokerName": broker]),
-                    to: target
-                ) { ["topics": $0["addTopicCount"] ?? "?"] }
-            }
+            func run() throws { try ChangeRun.perform(PermissionChange(broker: broker, grants: true), change) }
         }
     }
 
@@ -139,8 +118,9 @@ struct AdminCommand: ParsableCommand {
             static let configuration = CommandConfiguration(
                 abstract: "Delete a topic from the routes.",
                 discussion: """
-                    Delete it at its brokers first. Otherwise it returns with their next registration. Without --cluster, \
-                    the command refuses if several RocketMQ clusters have the topic, or if it cannot check that.
+                    Delete it at its brokers first. While a running master registers it, the command waits for one more \
+                    registration, and refuses if that still has the topic. Without --cluster, it also \
+                    refuses if several RocketMQ clusters have the topic, or if it cannot check that.
 
                     With --broker, it deletes only the queues that routes still list on a broker group whose master no \
                     longer has the topic. That cannot be undone, and nothing then warns of a lost store. It changes no \
@@ -153,32 +133,20 @@ struct AdminCommand: ParsableCommand {
             @Option(
                 parsing: .list, help: "Delete only this broker group's queues, if its master no longer has the topic.")
             var broker: String?
-            @Flag(help: "Delete it also if several RocketMQ clusters may have it.") var force = false
-            @OptionGroup var admin: AdminOptions
+            @Flag(help: "Delete it also if a master registers it, or if several RocketMQ clusters may have it.")
+            var force = false
+            @OptionGroup var change: ChangeOptions
 
             func run() throws {
                 try checkTopic(topic)
                 // A NameServer takes an empty name for all clusters.
                 guard cluster != "" else { throw failUsage("--cluster is empty") }
                 guard broker != "" else { throw failUsage("--broker is empty") }
-                let target = try admin.target()
-                if let cluster { try target.checkKnown(cluster, as: .cluster) }
-                if let broker { return try admin.deleteQueues(of: topic, at: broker, in: cluster, target) }
-                if cluster == nil, !force { try target.checkOneClusterHas(topic) }
-                var request = RemotingCommand(request: RequestCode.deleteTopicInNameServer, fields: ["topic": topic])
-                request["clusterName"] = cluster
-                // Not a fault: what is to be gone is gone.
-                for notice in try target.unknown([topic], .topic) {
-                    printError("hearsay: deleting it although \(printable(notice))")
+                if let broker {
+                    try ChangeRun.perform(QueueRemoval(topic: topic, broker: broker, cluster: cluster), change)
+                } else {
+                    try ChangeRun.perform(TopicDeletion(topic: topic, cluster: cluster, isForced: force), change)
                 }
-                let masters = try target.lastMasters(of: topic, in: cluster)
-                if !masters.isEmpty {
-                    let warning =
-                        "\(topic) was last registered by \(enumeration(shortened(masters))). It returns with the next "
-                        + "registration unless it is deleted there too, for example with mqadmin deleteTopic"
-                    printError("hearsay: warning: \(printable(warning))")
-                }
-                try admin.send(request, to: target)
             }
         }
     }
@@ -197,7 +165,7 @@ struct AdminCommand: ParsableCommand {
             func run() throws {
                 let target = try admin.target()
                 if let key { try target.checkKnown(key, as: .setting) }
-                try admin.send(RemotingCommand(request: RequestCode.getNameServerConfig), to: target) { answer in
+                try admin.read(RemotingCommand(request: RequestCode.getNameServerConfig), at: target) { answer in
                     settings(in: answer).filter { key == nil || $0.key == key }
                 }
             }
@@ -208,11 +176,11 @@ struct AdminCommand: ParsableCommand {
                 abstract: "Change settings while the nodes run.",
                 discussion: """
                     A node that was started with -c stores the change and reports which settings need a restart. A \
-                    node with a cluster.yaml loses the change when it stops or reloads. It reports which key to set in \
+                    node with a cluster.yaml loses the change when it stops. It reports which key to set in \
                     the file, and refuses settings that need a restart.
                     """)
             @Argument(help: "One or more key=value pairs.") var settings: [String]
-            @OptionGroup var admin: AdminOptions
+            @OptionGroup var change: ChangeOptions
 
             func run() throws {
                 var text = PropertiesText()
@@ -223,10 +191,7 @@ struct AdminCommand: ParsableCommand {
                     }
                     text[parts[0].trimmed] = parts[1].trimmed
                 }
-                let target = try admin.target()
-                try target.checkKnown(text.entries.map(\.key), as: .setting)
-                try admin.send(
-                    RemotingCommand(request: RequestCode.updateNameServerConfig, body: text.escaped()), to: target)
+                try ChangeRun.perform(SettingChange(text: text), change)
             }
         }
     }

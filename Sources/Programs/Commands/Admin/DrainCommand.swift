@@ -22,21 +22,9 @@ struct DrainCommand: ParsableCommand {
 
     @Argument(help: "The broker's name.") var broker: String
     @Flag(help: "Also drain topics that have no other writable broker. Sends to them will fail.") var force = false
-    @Flag(help: "Show what would happen, and change nothing.") var dryRun = false
-    @Flag(help: "Wait until the clients of all nodes have fetched the new routes.") var wait = false
-    @OptionGroup var clients: PollPeriodOption
-    @OptionGroup var admin: AdminOptions
+    @OptionGroup var options: DrainOptions
 
-    func run() throws {
-        guard !dryRun || !wait else { throw failUsage("--dry-run and --wait cannot be used together") }
-        var change = try DrainChange(broker: broker, admin: admin, pollPeriod: wait ? clients.pollPeriod.duration : nil)
-        var mark = DrainMark(since: try EventLoop().wallTime, isForced: force)
-        // A repeated drain keeps its time, and so its place among the drained brokers of a topic.
-        if let earlier = change.marks.map(\.since).min() { mark.since = earlier }
-        try change.preview(mark)
-        if dryRun { change.say("Dry run: nothing was changed.") } else { try change.write(mark) }
-        try change.finish()
-    }
+    func run() throws { try options.write(DrainMark(since: try EventLoop().wallTime, isForced: force), for: broker) }
 }
 
 /// `hearsay undrain BROKER`.
@@ -46,13 +34,21 @@ struct UndrainCommand: ParsableCommand {
         discussion: "The exit status is the same as for hearsay drain.")
 
     @Argument(help: "The broker's name.") var broker: String
+    @OptionGroup var options: DrainOptions
+
+    func run() throws { try options.write(nil, for: broker) }
+}
+
+/// What `drain` and `undrain` have in common.
+struct DrainOptions: ParsableArguments {
     @Flag(help: "Wait until the clients of all nodes have fetched the new routes.") var wait = false
     @OptionGroup var clients: PollPeriodOption
-    @OptionGroup var admin: AdminOptions
+    @OptionGroup var change: ChangeOptions
 
-    func run() throws {
-        var change = try DrainChange(broker: broker, admin: admin, pollPeriod: wait ? clients.pollPeriod.duration : nil)
-        try change.write(nil)
-        try change.finish()
+    /// - Parameter mark: nil ends the drain.
+    func write(_ mark: DrainMark?, for broker: String) throws {
+        guard !change.dryRun || !wait else { throw failUsage("--dry-run and --wait cannot be used together") }
+        let drain = try DrainChange(broker: broker, mark: mark, pollPeriod: wait ? clients.pollPeriod.duration : nil)
+        try ChangeRun.perform(drain, change, willWiden: wait && !change.admin.nodes.allNodes)
     }
 }

@@ -34,10 +34,9 @@ extension AdminCommand.KeyValues {
             let target = try admin.target()
             for name in namespaces ?? [] { try target.checkKnown(namespace: name) }
             let requests =
-                namespaces?.map {
-                    RemotingCommand(request: RequestCode.getKVListByNamespace, fields: ["namespace": $0])
-                }
-                ?? [RemotingCommand(request: RequestCode.getAllKVConfig)]
+                namespaces?.map(RemotingCommand.init(listing:)) ?? [
+                    RemotingCommand(request: RequestCode.getAllKVConfig)
+                ]
             var (tables, problems): ([(node: String, table: Table)], [String]) = ([], [])
             for (node, answers) in zip(target.nodes, try target.answers(requests)) {
                 do {
@@ -53,8 +52,8 @@ extension AdminCommand.KeyValues {
                     1, printableJSON(String(decoding: KVConfigFile(configTable: all).encoded(), as: UTF8.self)) + "\n")
             }
             for problem in problems { printError(printable(problem)) }
-            if !problems.isEmpty { throw ExitCode(1) }
-            try target.checkCoverage()
+            try target.exit(
+                with: Conclusion(.task, covered: tables.count, of: target.nodes.count, hasFault: !problems.isEmpty))
         }
 
         private func table(in answers: [ClusterTarget.Answer], of namespaces: [String]?) throws -> Table {
@@ -86,40 +85,34 @@ extension AdminCommand.KeyValues {
         static let configuration = CommandConfiguration(
             abstract: "Set all key-values from an export or a kvConfig.json on every node.",
             discussion: """
-                Keys that are not in the file are unchanged. It is safe to repeat an import. A file that was exported while \
-                a broker was drained drains that broker again; the command names each one.
+                Keys that are not in the file are unchanged. It is safe to repeat an import. The drains in the file \
+                are left out, because they may have ended since the export; the command names each one.
                 """)
         @Argument(help: "The file; - for standard input.", completion: .file) var file: String
-        @Flag(help: "Omit the drains in the file (the namespace HEARSAY_DRAIN).") var skipDrains = false
-        @OptionGroup var admin: AdminOptions
+        @Flag(help: "Also import the drains in the file (the namespace HEARSAY_DRAIN).") var withDrains = false
+        @Flag(help: "Leave out the drains. This is the default.") var skipDrains = false
+        @Flag(help: "Also import an order of a topic that clients cannot parse.") var force = false
+        @OptionGroup var change: ChangeOptions
 
         /// As large as a node reads its own.
         private static let byteLimit = 64 << 20
 
         func run() throws {
+            guard !withDrains || !skipDrains else {
+                throw failUsage("--with-drains and --skip-drains cannot be used together")
+            }
             var table = try read()
-            let drains = (table[DrainMark.namespace] ?? [:]).sorted { $0.key < $1.key }
-            if skipDrains { table[DrainMark.namespace] = nil }
-            var requests = table.sorted { $0.key < $1.key }.flatMap { namespace, values in
-                values.sorted { $0.key < $1.key }.map {
-                    RemotingCommand(
-                        request: RequestCode.putKVConfig,
-                        fields: ["namespace": namespace, "key": $0.key, "value": $0.value])
-                }
+            let notices = (table[DrainMark.namespace] ?? [:]).sorted { $0.key < $1.key }.map {
+                notice(about: $0, DrainMark(value: $1))
             }
-            // A node with a damaged store waits for this.
-            if !requests.isEmpty { requests[requests.count - 1]["hearsayEndsImport"] = "true" }
-            let target = try admin.target()
-            for (broker, value) in drains {
-                let line = printable(notice(about: broker, DrainMark(value: value)))
-                if admin.json { printError(line) } else { printLine(line) }
-            }
-            try admin.send(requests, to: target, counting: "keys")
+            if !withDrains { table[DrainMark.namespace] = nil }
+            if change.admin.json { for notice in notices { printError(printable(notice)) } }
+            try ChangeRun.perform(KeyValueUpdate(table: table, isForced: force, isImport: true, lines: notices), change)
         }
 
         private func notice(about broker: String, _ mark: DrainMark) -> String {
-            if skipDrains { return "the drain of \(broker) is not imported" }
-            return "this import drains \(broker)\(mark.isForced ? " with --force" : ""), which --skip-drains avoids. "
+            guard withDrains else { return "the drain of \(broker) is not imported; --with-drains imports it" }
+            return "this import drains \(broker)\(mark.isForced ? " with --force" : ""). "
                 + "To undo it, run \(ShellCommand("hearsay undrain", [broker]))"
         }
 

@@ -54,8 +54,8 @@ extension ClusterTarget {
 
     /// The same for a namespace of key-values. Nodes do not list them, but say whether they have one.
     func checkKnown(namespace: String) throws {
-        let request = RemotingCommand(request: RequestCode.getKVListByNamespace, fields: ["namespace": namespace])
-        guard try answers(request).allSatisfy({ (try? $0.get())?.code == ResponseCode.queryNotFound }) else { return }
+        let codes = try answers(RemotingCommand(listing: namespace)).map(\.code)
+        guard codes.allSatisfy({ $0 == ResponseCode.queryNotFound }) else { return }
         throw failUsage("no node knows a namespace '\(printable(namespace))'")
     }
 
@@ -73,21 +73,6 @@ extension ClusterTarget {
         guard let last = unknown.last else { return }
         for line in unknown.dropLast() { printError("hearsay: \(line)") }
         throw failUsage(last)
-    }
-
-    /// The groups whose masters register the topic at some node, or did so until they left. Sorted.
-    func lastMasters(of topic: String, in cluster: String?) throws -> [String] {
-        let states: [NodeAnswer<TopicState>] = try ask(TopicState.request(topic))
-        var names: Set<String> = []
-        for (state, route) in zip(states.map(\.content), try answers(.init(inspectingRouteOf: topic))) {
-            let groups = route.decoded(TopicRouteData.self)?.brokerDatas.filter {
-                cluster == nil || $0.cluster == cluster
-            }
-            let dropped = state?.obstacleKinds?.filter { $0.obstacle == .unregistered }.map(\.broker) ?? []
-            names.formUnion(Set(groups?.map(\.brokerName) ?? []).subtracting(dropped))
-            if state?.state == .brokerLeft, let broker = state?.broker { names.insert(broker) }
-        }
-        return names.sorted()
     }
 }
 

@@ -11,7 +11,7 @@ import TopicCreation
 /// `hearsay admin topic create`.
 struct TopicCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Create topics on every master of a cluster.",
+        commandName: "create", abstract: "Create topics on the masters of a cluster.",
         discussion: """
             Existing topics and consumer groups are not changed. Exits with 0 when the masters have the topics and the \
             NameServers have their routes. If there is nothing to write and a topic is writable, a lost or new server is only \
@@ -22,6 +22,7 @@ struct TopicCreateCommand: ParsableCommand {
 
     @Argument(help: "The topics.") var names: [String]
     @Option(help: "The RocketMQ cluster. Required if there are several.") var cluster: String?
+    @Option(help: "A broker group that gets the topics. Can be repeated. Default: all.") var broker: [String] = []
     @Option(help: "Queues on each master. Default: as in existing copies, or 8.") var queues: Int?
     @Option(help: "The message type. Default: as in existing copies, or normal.") var type: TopicRequest.MessageType?
     @Option(help: "A consumer group to create on every master; ordered for a FIFO topic. Can be repeated.")
@@ -30,17 +31,20 @@ struct TopicCreateCommand: ParsableCommand {
     @Option(help: "Fail with fewer masters, and create nothing.") var masters = 1
     @Flag(help: "Also add masters to a topic that is in use. This cannot be undone, and breaks the order of keys.")
     var spread = false
-    @Flag(help: "Go on if another RocketMQ cluster has the topic, or if a broker denies a check of --spread.")
+    @Flag(
+        help:
+            "Go on if another RocketMQ cluster has the topic, a group of a FIFO topic is unordered, or a broker denies a check of --spread."
+    )
     var force = false
-    @Flag(help: "Only check the conditions and print the plan.") var dryRun = false
     @OptionGroup var polling: PollPeriodOption
-    @OptionGroup var admin: AdminOptions
+    @OptionGroup var change: ChangeOptions
 
     func run() throws {
-        var request = TopicRequest(names: names, groups: group)
+        let admin = change.admin
+        var request = TopicRequest(names: names, groups: group, brokers: broker)
         (request.cluster, request.queues, request.type, request.masters) = (cluster, queues, type, masters)
         (request.wait, request.pollPeriod) = (wait?.duration, polling.pollPeriod.duration)
-        (request.spreads, request.isForced, request.isDryRun) = (spread, force, dryRun)
+        (request.spreads, request.isForced, request.isDryRun) = (spread, force, change.dryRun)
         let (access, output) = (try TargetAccess(admin), admin.json ? printError : printLine)
         var outcome: TopicCreation.Outcome
         do {
@@ -54,8 +58,9 @@ struct TopicCreateCommand: ParsableCommand {
         if admin.nodes.allNodes, !unchecked.isEmpty {
             (outcome.complete, outcome.problems) = ([], unchecked + outcome.problems)
         }
-        if admin.json { printJSON(outcome) }
-        if !outcome.problems.isEmpty { throw ExitCode(1) }
+        let conclusion = Conclusion(.task, .all, hasFault: !outcome.problems.isEmpty)
+        if admin.json { printJSON(merging: outcome, conclusion) }
+        try conclusion.exit()
     }
 }
 

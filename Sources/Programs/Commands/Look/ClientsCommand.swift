@@ -34,6 +34,6 @@ struct ClientsCommand: ParsableCommand {
             for line in report.lines { printLine(line) }
         }
         for note in report.notes { printError("hearsay: \(printable(note))") }
-        if !report.isComplete { throw ExitCode(isAnswered ? 1 : 2) }
+        try Conclusion(.report, report.isComplete ? .all : isAnswered ? .part : .nothing).exit()
     }
 }

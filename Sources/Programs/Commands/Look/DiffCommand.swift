@@ -10,8 +10,8 @@ struct DiffCommand: ParsableCommand {
         commandName: "diff", abstract: "Show how the nodes of a cluster differ, since when, and what to do.",
         discussion: """
             Compares the brokers, addresses, topics, queues, permissions and key-values of all nodes, and adds the divergences \
-            that gossip reports. It also works without gossip and with Apache's NameServers; of their key-values, only \
-            ORDER_TOPIC_CONFIG is compared. A difference is reported only if it is found in three readings, so a registration \
+            that gossip reports. It also works without gossip and with Apache's NameServers; of their key-values, it \
+            compares ORDER_TOPIC_CONFIG and the namespaces that a Hearsay node has. A difference is reported only if it is found in three readings, so a registration \
             in progress does not count.
 
             Each row is one cause. HERE lists the nodes that have the item; THERE lists those that lack it or have another value.
@@ -49,8 +49,7 @@ struct DiffCommand: ParsableCommand {
             table.listsAll = all
             for line in table.lines(report) { printLine(line) }
         }
-        if report.exitStatus != 0 { throw ExitCode(report.exitStatus) }
-        try target.checkCoverage()
+        try target.exit(with: report.conclusion)
     }
 
     private func selection() throws -> TopicSelection {

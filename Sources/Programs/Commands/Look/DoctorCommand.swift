@@ -88,7 +88,8 @@ struct DoctorCommand: ParsableCommand {
                 throw failUsage("--metrics: \(error)")
             }
         }
-        if !reports.allSatisfy({ $0.isOK && $0.isComplete }) { throw ExitCode(1) }
+        let coverage: Conclusion.Coverage = reports.allSatisfy(\.isComplete) ? .all : .part
+        try Conclusion(.task, coverage, hasFault: !reports.allSatisfy(\.isOK)).exit()
     }
 
     /// Runs a loop until the task has called back.

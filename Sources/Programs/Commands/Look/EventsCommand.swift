@@ -59,8 +59,7 @@ struct EventsCommand: ParsableCommand {
             output.print(history.namedEvents)
         }
         output.report(silent: history.silent)
-        if !history.silent.isEmpty { throw ExitCode(history.isBlind ? 2 : 1) }
-        try target.checkCoverage()
+        try target.exit(with: Conclusion(.report, history.isBlind ? .nothing : history.silent.isEmpty ? .all : .part))
     }
 
     /// Prints the past events, then new ones until a signal arrives.
@@ -79,7 +78,7 @@ struct EventsCommand: ParsableCommand {
             output = EventOutput(nodes: history.nodeNames, listsAll: all, isJSON: json)
             output?.print(history.namedEvents)
             output?.report(silent: history.silent)
-            if history.isBlind { throw ExitCode(2) }
+            if history.isBlind { try Conclusion(.report, .nothing).exit() }
         }
         timer = loop.makeTimer {
             survey.next { history in

@@ -54,8 +54,7 @@ struct ExplainCommand: ParsableCommand {
                 }
             }
         }
-        if explanation.exitStatus != 0 { throw ExitCode(explanation.exitStatus) }
-        try target.checkCoverage()
+        try target.exit(with: explanation.conclusion)
     }
 
     private func explainTopic() throws {
@@ -70,7 +69,7 @@ struct ExplainCommand: ParsableCommand {
         for node in nodes where !causes.contains(where: { $0.node == node }) {
             printError("hearsay: \(node) does not answer, or cannot explain topics")
         }
-        if causes.count(where: { $0.cause == .writable }) < nodes.count { throw ExitCode(causes.isEmpty ? 2 : 1) }
-        try target.checkCoverage()
+        let hasFault = causes.contains { $0.cause != .writable }
+        try target.exit(with: Conclusion(.report, covered: causes.count, of: nodes.count, hasFault: hasFault))
     }
 }

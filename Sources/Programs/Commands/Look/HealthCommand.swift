@@ -1,5 +1,6 @@
 import Arguments
 import Basics
+import ClusterView
 import Glibc
 
 /// `hearsay health`: whether a node on this host is alive, for container health checks.
@@ -22,14 +23,14 @@ struct HealthCommand: ParsableCommand {
     func run() throws {
         guard timeout.duration >= .milliseconds(1) else { throw failUsage("--timeout must be above 0") }
         let nodes = try namesrv.map { try nameServersListed(in: $0, "--namesrv") } ?? LocalNodes.addresses()
-        var isHealthy = !nodes.isEmpty
+        var alive = 0
         if nodes.isEmpty { printError("hearsay: no node was found on this host; name one with --namesrv") }
         for node in nodes {
             let fault = fault(of: node)
             printLine("\(node): \(fault ?? "alive")")
-            if fault != nil { isHealthy = false }
+            if fault == nil { alive += 1 }
         }
-        if !isHealthy { throw ExitCode(1) }
+        try Conclusion(.task, covered: alive, of: nodes.count).exit()
     }
 
     /// nil if the node's event loop runs. The kernel accepts connections for a node that hangs, but only the node closes them.

@@ -16,8 +16,8 @@ struct RouteCommand: ParsableCommand {
             Hearsay's nodes report why a topic has no route, or a broker takes no sends. Standard error names \
             each NameServer that answers differently; --all-nodes shows all answers in a table.
 
-            Exits with 0 if there is a route. Exits with 1 if there is none, or with --all-nodes if the NameServers disagree or \
-            one is left out. \
+            Exits with 0 if there is a route. Exits with 1 if there is none, or with --all-nodes if the NameServers disagree, or \
+            one does not answer or is left out. \
             Exits with 2 for wrong usage, and with 3 if no NameServer answers. Without --all-nodes, an error such as \
             "not ready" counts as no answer.
 
@@ -45,15 +45,14 @@ struct RouteCommand: ParsableCommand {
         }
         let hindered = causes.filter { $0.obstacles != nil }
         if !hindered.isEmpty { printer.obstacles = Dictionary(hindered.map { ($0.node, $0.obstacles ?? []) }) { $1 } }
-        let status = nodes.allNodes ? printer.print(survey) : printer.printOne(of: survey)
+        let conclusion = nodes.allNodes ? printer.print(survey) : printer.printOne(of: survey)
         // They explain the route, and are errors only if there is none.
         let hasRoute = survey.rows.contains { (try? $0.route.get()) != nil }
         for line in (printer.causes ?? hindered).lines where !json {
             if hasRoute { printLine("at \(line)") } else { printError("hearsay: at \(line)") }
         }
         for line in causes.advice(topic: topic) where !json { printLine(line) }
-        if status != 0 { throw ExitCode(status) }
-        if nodes.allNodes { try target.checkCoverage() }
+        try conclusion.partial(if: nodes.allNodes && !target.leftOut.isEmpty).exit()
     }
 
     /// Asks every node. A view is asked for at the main port, so its gateway need not be reachable. Also returns

@@ -53,8 +53,8 @@ struct RoutePrinter {
         var differences: [String]
     }
 
-    /// Prints the most common answer, and names the NameServers that answer differently. Returns the exit status.
-    func printOne(of survey: RouteSurvey) -> Int32 {
+    /// Prints the most common answer, and names the NameServers that answer differently.
+    func printOne(of survey: RouteSurvey) -> Conclusion {
         let common = survey.rows.first { $0.differences.isEmpty && error($0) == nil }
         let shown = common ?? survey.rows.first { error($0)?.isAnswer == true } ?? survey.rows[0]
         defer {
@@ -71,7 +71,7 @@ struct RoutePrinter {
         case .failure(.noAnswer(let error, let address)): return print(.noNameServer(error, last: address))
         case .failure(let error): return print(error)
         }
-        return 0
+        return Conclusion(.route, .all)
     }
 
     private func print(_ route: TopicRouteData, from nameServer: Address) {
@@ -80,19 +80,19 @@ struct RoutePrinter {
         for line in lines(route) { printLine(printable(line)) }
     }
 
-    /// Prints why there is no route; answers the exit status.
-    func print(_ error: RouteClientError) -> Int32 {
+    /// Prints why there is no route.
+    func print(_ error: RouteClientError) -> Conclusion {
         if isJSON {
             printJSON(Report(topic: topic, found: false, error: "\(error)", causes: causes))
         } else {
             printError("hearsay: \(error)")
         }
-        if case .noRoute = error { return 1 }
-        return 3
+        if case .noRoute = error { return Conclusion(.route, .all, hasFault: true) }
+        return Conclusion(.route, .nothing)
     }
 
-    /// Prints what every NameServer says; answers the exit status.
-    func print(_ survey: RouteSurvey) -> Int32 {
+    /// Prints what every NameServer says.
+    func print(_ survey: RouteSurvey) -> Conclusion {
         let route = survey.rows.lazy.compactMap { row in
             row.differences.isEmpty ? (try? row.route.get()).map { ($0, row.nameServer) } : nil
         }.first
@@ -118,9 +118,9 @@ struct RoutePrinter {
                 for line in lines(route.0) { printLine(printable(line)) }
             }
         }
-        if survey.disagrees { return 1 }
-        let answered = survey.rows.contains { error($0)?.isAnswer ?? true }
-        return route != nil ? 0 : answered ? 1 : 3
+        let answered = survey.rows.count { error($0)?.isAnswer ?? true }
+        let hasFault = survey.disagrees || route == nil || survey.rows.contains { error($0) != nil }
+        return Conclusion(.route, covered: answered, of: survey.rows.count, hasFault: hasFault)
     }
 
     private func state(_ row: RouteSurvey.Row) -> String {

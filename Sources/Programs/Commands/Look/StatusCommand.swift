@@ -56,8 +56,7 @@ struct StatusCommand: ParsableCommand {
                 printLine(line)
             }
         }
-        let exitStatus = failOn.map(status.exitStatus) ?? (strict ? status.strictExitStatus : status.exitStatus)
-        if exitStatus != 0 { throw ExitCode(exitStatus) }
+        try (failOn.map(status.conclusion(failingOn:)) ?? (strict ? status.strictConclusion : status.conclusion)).exit()
     }
 }
 

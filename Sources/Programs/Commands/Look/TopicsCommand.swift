@@ -43,6 +43,6 @@ struct TopicsCommand: ParsableCommand {
         }
         if admin.json { printJSON(table) } else { for line in table.lines(time: localTime) { printLine(line) } }
         for note in table.notes { printError("hearsay: \(printable(note))") }
-        if !table.hasAllRoutes || !callers.isComplete { throw ExitCode(1) }
+        try Conclusion(.report, table.hasAllRoutes && callers.isComplete ? .all : .part).exit()
     }
 }

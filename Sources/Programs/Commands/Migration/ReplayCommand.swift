@@ -79,7 +79,7 @@ struct ReplayCommand: ParsableCommand {
         } else {
             for line in report.lines(colour: Colours.areWanted) { printLine(line) }
         }
-        if report.exitStatus != 0 { throw ExitCode(report.exitStatus) }
+        try report.conclusion.exit()
     }
 
     /// The namespaces whose key-values the recording changes; nil for a pipe, which can be read only once.

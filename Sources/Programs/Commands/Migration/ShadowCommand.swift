@@ -15,7 +15,7 @@ struct ShadowCommand: LongRunningCommand {
         discussion: """
             Use this during a migration, while brokers register with both NameServers, to see when clients can be \
             switched. It reads what clients and admin tools read: broker groups, clusters, the topic list, \
-            ORDER_TOPIC_CONFIG, and every topic's route in both JSON formats (that of 4.9 and 5.3 clients, and that of \
+            key-values, and every topic's route in both JSON formats (that of 4.9 and 5.3 clients, and that of \
             C++ and Go clients). Order is ignored. It changes nothing, works with Apache's NameServer and with \
             Hearsay, and limits its request rate (--rate).
 
@@ -38,7 +38,8 @@ struct ShadowCommand: LongRunningCommand {
     @Option(parsing: .list, help: "Topics whose routes are compared: all, none, or names separated by commas.")
     var topics = "all"
     @Option(
-        name: .customLong("namespace"), help: "A KV namespace to compare besides ORDER_TOPIC_CONFIG; may be repeated.")
+        name: .customLong("namespace"),
+        help: "A namespace to compare besides ORDER_TOPIC_CONFIG and those that Hearsay has; may be repeated.")
     var namespaces: [String] = []
     @Flag(help: "Also report responses with equal values but different bytes.") var bytes = false
     @Option(help: "How long to wait for a response.") var timeout = TimeArgument(.seconds(3))
@@ -59,7 +60,7 @@ struct ShadowCommand: LongRunningCommand {
         } else {
             for line in ShadowTable(colour: Colours.areWanted).lines(report) { printLine(line) }
         }
-        if report.exitStatus != 0 { throw ExitCode(report.exitStatus) }
+        try report.conclusion.exit()
     }
 
     private func report(_ reference: Address, _ candidate: Address, _ options: ShadowOptions) throws -> ShadowReport {

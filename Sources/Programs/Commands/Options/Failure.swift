@@ -1,5 +1,6 @@
 import Arguments
 import ClusterConfiguration
+import ClusterView
 import TerminalText
 
 /// Ends the program with one line on standard error and exit status 2: wrong usage, a wrong file, a port in use.
@@ -27,6 +28,11 @@ package func lines(of text: String) -> [String] {
 extension ExitCode {
     /// The exit status for wrong usage and for every other mistake of the caller.
     package static let wrongUsage = ExitCode(2)
+}
+
+extension Conclusion {
+    /// Ends the program unless the status is 0.
+    func exit() throws { if !isOK { throw ExitCode(exitStatus) } }
 }
 
 /// Writes one line to standard error.

@@ -77,7 +77,9 @@ extension ClusterTarget {
         try SurveyRun(self, nodes: nodes).result { client, finish in
             gather(nodes.indices, finish) { index, done in
                 // Nothing goes to a reported address that has not shown which node it is.
-                if nodes[index].isReported, let failure = nodes[index].failure { return done([.failure(failure)]) }
+                if nodes[index].isReported || isForChange, let failure = nodes[index].failure {
+                    return done([.failure(failure)])
+                }
                 let requests = requests(nodes[index])
                 // A silent port may be a broker's replication port, at which a body does harm.
                 if nodes[index].failure == .timeout, requests.first?.body.isEmpty == false {

@@ -23,6 +23,8 @@ struct ClusterTarget {
     let file: ClusterConfiguration?
     let security: ConnectionSecurity
     let tlsGuard: TLSGuard
+    /// Whether every node was asked who it is. One that has not answered then gets no further request.
+    let isForChange: Bool
     /// The name that each address was resolved from, if the name has several. Certificates are checked against it.
     private(set) var hostNames: [Address: String] = [:]
     private var membership = Membership([])
@@ -38,8 +40,8 @@ struct ClusterTarget {
     ///   - named: the nodes that the options name, if the caller has read them already.
     ///   - security: the same for how to connect to them.
     init(
-        _ options: TargetOptions, timeout: TimeArgument, willWiden: Bool = false, named: NamedNodes? = nil,
-        security: ConnectionSecurity? = nil
+        _ options: TargetOptions, timeout: TimeArgument, willWiden: Bool = false, isForChange: Bool = false,
+        named: NamedNodes? = nil, security: ConnectionSecurity? = nil
     ) throws {
         guard timeout.duration > .zero else { throw failUsage("--timeout must be above 0") }
         let named = try named ?? options.nameServers.named()
@@ -47,14 +49,15 @@ struct ClusterTarget {
         if named.isGuessed { options.allNodes = true }
         self.security =
             try security ?? ConnectionSecurity(options.nameServers.tls, options.nameServers.signing, file: named.file)
-        (self.options, self.timeout, file) = (options, timeout.duration, named.file)
+        (self.options, self.timeout, file, self.isForChange) = (options, timeout.duration, named.file, isForChange)
         tlsGuard = TLSGuard(trusting: named.file == nil ? [] : named.nodes.map(\.address))
         let byAddress = resolve(named.nodes)
         let resolved = file == nil ? byAddress : named.nodes.map { [$0] }
         for (node, found) in zip(named.nodes, resolved) where found.count > 1 {
             for one in found { hostNames[one.address] = node.address.host }
         }
-        var found = try introduce(Array(resolved.joined()), endsEarly: !willWiden && !options.allNodes)[...]
+        let endsEarly = !willWiden && !options.allNodes && !isForChange
+        var found = try introduce(Array(resolved.joined()), endsEarly: endsEarly)[...]
         membership = Membership(zip(named.nodes, resolved).map { ($0, $1.map { _ in found.removeFirst() }) })
         if options.allNodes { try follow() }
         if !willWiden { for note in notes { printError("hearsay: \(printable(note))") } }
@@ -67,9 +70,9 @@ struct ClusterTarget {
         return wider
     }
 
-    /// Ends a report with exit status 1 if it was meant to cover all nodes, and has left one out.
-    func checkCoverage() throws {
-        if options.allNodes, !leftOut.isEmpty { throw ExitCode(1) }
+    /// Ends a report with the status of its conclusion. With `--all-nodes`, a node that is left out makes it partial.
+    func exit(with conclusion: Conclusion) throws {
+        try conclusion.partial(if: options.allNodes && !leftOut.isEmpty).exit()
     }
 
     /// The left-out nodes that gossip will not bring a change to. It asks them only if that can matter.
@@ -80,11 +83,8 @@ struct ClusterTarget {
         return change.unreached(leftOut.map(\.name), from: sources, found: try widened().nodes)
     }
 
-    /// Reports on standard error that these nodes lack a change.
-    func reportUnreached(_ names: [String]) {
-        let advice = options.allNodes ? "run hearsay status" : "repeat the command with --all-nodes"
-        printError("hearsay: the change does not reach \(enumeration(shortened(names))); \(advice)")
-    }
+    /// What to do about nodes that a change has not reached.
+    var advice: String { options.allNodes ? "run hearsay status" : "repeat the command with --all-nodes" }
 
     /// What follows `done` if nodes are left out.
     func extent(unreached: [String]) -> String {

@@ -216,10 +216,10 @@ package struct DifferenceReport: Sendable, Encodable {
     /// Whether a node's controller does not run. A migration goes on when `diff` passes, so this must fail it.
     var lacksController: Bool { findings.contains { $0.kind == .missingController } }
 
-    /// 0 = the nodes agree, 1 = they differ, one does not answer or lacks its controller, a topic is unknown or something was
-    /// skipped, 2 = none answers.
-    package var exitStatus: Int32 {
-        isBlind ? 2 : differences.isEmpty && unknownTopics.isEmpty && incomplete == nil && !lacksController ? 0 : 1
+    /// A node that does not answer is one of the differences.
+    package var conclusion: Conclusion {
+        Conclusion(.report, isBlind ? .nothing : .all, hasFault: !differences.isEmpty || lacksController)
+            .partial(if: !unknownTopics.isEmpty || incomplete != nil)
     }
 }
 

@@ -6,16 +6,17 @@ extension ClusterComparison {
     /// The namespace that routes are made with; the only one clients see.
     static let orderNamespace = "ORDER_TOPIC_CONFIG"
 
-    /// The keys whose values differ between nodes. Apache's NameServers cannot list their namespaces, so only ORDER_TOPIC_CONFIG
-    /// is compared with them. Drain marks are compared in `routing`.
+    /// The keys whose values differ between nodes. Drain marks are compared in `routing`.
     static func keyValues(_ readings: [NodeReading]) -> [ClusterDifference] {
-        let others = Set(readings.flatMap { ($0.keyValues ?? [:]).keys }).subtracting([
-            orderNamespace, DrainMark.namespace,
-        ])
-        return keyValues(in: orderNamespace, readings) { $0.orderTopics }
-            + others.sorted().flatMap { namespace in
+        keyValues(in: orderNamespace, readings) { $0.orderTopics }
+            + otherNamespaces(readings).flatMap { namespace in
                 keyValues(in: namespace, readings) { $0.keyValues.map { $0[namespace] ?? [:] } }
             }
+    }
+
+    /// The namespaces that any node has listed, without those that are compared apart. Sorted.
+    static func otherNamespaces(_ readings: [NodeReading]) -> [String] {
+        Set(readings.flatMap { ($0.keyValues ?? [:]).keys }).subtracting([orderNamespace, DrainMark.namespace]).sorted()
     }
 
     /// - Parameter table: a node's keys and values in the namespace; nil if they are not known.

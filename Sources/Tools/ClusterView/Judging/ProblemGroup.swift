@@ -98,7 +98,7 @@ extension Problem {
 }
 
 /// Collects the items that have the same key, in the order of first appearance. An item without a key stays alone.
-func grouped<Item, Key: Hashable>(_ items: [Item], by key: (Item) -> Key?) -> [[Item]] {
+package func grouped<Item, Key: Hashable>(_ items: [Item], by key: (Item) -> Key?) -> [[Item]] {
     var groups: [[Item]] = []
     var places: [Key: Int] = [:]
     for item in items {

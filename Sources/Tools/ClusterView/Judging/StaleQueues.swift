@@ -3,6 +3,7 @@
 
 import NodeReport
 import ProblemCatalogue
+import TerminalText
 
 /// Differences in one broker group that only stale queues cause. They are a notice, and no `ClusterDifference`.
 ///
@@ -39,9 +40,15 @@ struct StaleQueues: Sendable {
     /// - Parameter readings: those that `nodes` refers to.
     func notice(_ readings: [NodeReading]) -> ClusterFinding {
         let topics = topics.isEmpty ? nil : topics.sorted()
-        let statement = Statement(
+        var statement = Statement(
             .staleQueues, broker,
             [.topics: topics.map { $0.listed(of: $0.count) }, .nodes: nodes.sorted().map { readings[$0].name }.listed])
+        if let topic = topics?.first, topics?.count == 1,
+            readings.contains(where: { $0.status?.topics?.deleted?[topic] != nil })
+        {
+            statement.values[.deletion] =
+                "\(ShellCommand("hearsay admin topic delete", [topic], options: ["-n", readings.addressList]))"
+        }
         var finding = ClusterFinding(statement, members: topics)
         finding.isAboutBroker = true
         return finding

@@ -69,7 +69,7 @@ struct TopicWords {
             advice = adviceForLacked(lacking, it, holders)
         } else {
             advice =
-                "delete \(it) at \(enumeration(holders)) too (\(deletion(at: having.flatMap(\.nodes)))); if \(broker) still has "
+                "delete \(it) at \(enumeration(holders)) too (\(deletion(at: sides.flatMap(\.nodes)))); if \(broker) still has "
                 + "\(it), \(lacking.names) \(verb("have", lacking.nodes)) \(it) again after the next registration (30 s)"
         }
         return ClusterDifference(

@@ -41,6 +41,9 @@ package enum ClusterChange: String, Sendable {
         node.introduction?.replicates?.contains(rawValue) == true
     }
 
+    /// Whether a node that is down surely gets such a change from its peers when it starts.
+    package var reachesDownNodes: Bool { self == .drains }
+
     /// Whether a node in this gossip mode can replicate such changes.
     package func isReplicated(inMode mode: String?) -> Bool {
         self != .local && (mode == "protect" || mode == "replicate")
@@ -55,9 +58,34 @@ package enum ClusterChange: String, Sendable {
         names.filter { name in
             let node = found.first { $0.introduction?.node ?? $0.name == name }
             let links = sources.compactMap { $0.introduction?.peer(name) }
-            // A node that is down gets the drains from its peers when it starts.
-            if self == .drains, node?.failure != nil, !sources.isEmpty { return false }
+            if reachesDownNodes, node?.failure != nil, !sources.isEmpty { return false }
             return !links.contains { $0.connected && isReplicated(inMode: $0.mode) }
         }
     }
+}
+
+extension RemotingCommand {
+    /// The request for all key-values of a namespace.
+    package init(listing namespace: String) {
+        self.init(request: RequestCode.getKVListByNamespace, fields: ["namespace": namespace])
+    }
+
+    /// The form of an administrative request that changes nothing; see `ChangeCheck`.
+    package var asCheck: RemotingCommand {
+        var check = self
+        check["\(ChangeCheck.field)"] = "true"
+        switch code {
+        case RequestCode.putKVConfig: (check["\(ChangeCheck.subjectField)"], check["key"]) = (self["key"], nil)
+        case RequestCode.updateNameServerConfig:
+            (check["\(ChangeCheck.subjectField)"], check.body) = (String(decoding: body, as: UTF8.self), [])
+        case RequestCode.deleteTopicInNameServer: check["topic"] = nil
+        default: (check["key"], check["brokerName"]) = (nil, nil)
+        }
+        return check
+    }
+}
+
+extension CallResult {
+    /// Whether this answer to a check lets the request itself succeed.
+    package var passesCheck: Bool { code == ResponseCode.success || reason == ChangeCheck.missingKeyRemark }
 }

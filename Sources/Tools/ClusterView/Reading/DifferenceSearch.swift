@@ -1,6 +1,8 @@
 import Basics
 import NodeReport
 import Platform
+import Remoting
+import TerminalText
 
 /// Which topics' routes `hearsay diff` compares.
 package enum TopicSelection: Hashable, Sendable {
@@ -50,12 +52,36 @@ package final class DifferenceSearch {
     package func start() { read() }
 
     private func read() {
-        reader.read(NodeReader.listRequests) { [self] readings in
-            startOver(readings)
-            let sweep = TopicSweep(readings, over: reader.client)
-            sweep.compare(topics(in: readings)[...], batchSize: batchSize) { [self] in
-                take(readings, sweep.comparison, sweep.notes.compactMap { $0 })
+        reader.read(NodeReader.listRequests) { [self] listed in
+            let namespaces = ClusterComparison.otherNamespaces(listed)
+            gather(listed.indices, compare) { add(namespaces, to: listed[$0], at: $0, $1) }
+        }
+    }
+
+    /// Apache's NameServer cannot list its namespaces, so it is asked for those of the other nodes.
+    private func add(
+        _ namespaces: [String], to reading: NodeReading, at node: Int, _ done: @escaping (NodeReading) -> Void
+    ) {
+        guard reading.isUp, reading.isApache else { return done(reading) }
+        reader.client.call(namespaces.map(RemotingCommand.init(listing:)), at: node) { results in
+            let tables = results.compactMap {
+                $0.code == ResponseCode.queryNotFound ? [:] : $0.decoded(KVTable.self)?.table
             }
+            var reading = reading
+            if tables.count == namespaces.count {
+                reading.keyValues = Dictionary(uniqueKeysWithValues: zip(namespaces, tables))
+            } else {
+                reading.notes.append("it does not list all of its key-values")
+            }
+            done(reading)
+        }
+    }
+
+    private func compare(_ readings: [NodeReading]) {
+        startOver(readings)
+        let sweep = TopicSweep(readings, over: reader.client)
+        sweep.compare(topics(in: readings)[...], batchSize: batchSize) { [self] in
+            take(readings, sweep.comparison, sweep.notes.compactMap { $0 })
         }
     }
 
@@ -72,7 +98,12 @@ package final class DifferenceSearch {
     private func topics(in readings: [NodeReading]) -> [String] {
         guard lasting == nil else { return suspects }
         notes = readings.flatMap { node in node.notes.map { "\(node.name): \($0)" } }
-        isIncomplete = readings.contains { $0.isUp && $0.orderTopics == nil }
+        isIncomplete = readings.contains { $0.isUp && ($0.orderTopics == nil || $0.isApache && $0.keyValues == nil) }
+        let unlisted = readings.filter { $0.isUp && $0.isApache }.map(\.name)
+        if !unlisted.isEmpty, readings.count > 1 {
+            let compared = [ClusterComparison.orderNamespace] + ClusterComparison.otherNamespaces(readings)
+            notes.append(unlistedNamespacesNote(at: unlisted, compared: compared))
+        }
         switch selection {
         case .none: return []
         case .named(let names): return Set(names).sorted()
@@ -143,4 +174,10 @@ package func unknownTopicNotes(_ topics: [String], known: Set<String>) -> [Strin
         let hint = nearestName(to: topic, among: candidates).map { "; did you mean '\($0)'?" } ?? ""
         return "no node knows the topic '\(topic)'\(hint)"
     }
+}
+
+/// Says which key-values of Apache's NameServers were not compared.
+package func unlistedNamespacesNote(at servers: [String], compared: [String]) -> String {
+    "\(enumeration(shortened(servers))) cannot list namespaces, so key-values outside "
+        + "\(enumeration(shortened(compared))) were not compared; look for others in kvConfig.json there"
 }

@@ -20,8 +20,7 @@ package final class NodeReader {
     /// What `hearsay diff` needs besides the status.
     static let listRequests = [
         RemotingCommand(request: RequestCode.getAllTopicListFromNameServer),
-        RemotingCommand(
-            request: RequestCode.getKVListByNamespace, fields: ["namespace": ClusterComparison.orderNamespace]),
+        RemotingCommand(listing: ClusterComparison.orderNamespace),
         RemotingCommand(request: RequestCode.getAllKVConfig),
     ]
 

@@ -69,11 +69,10 @@ package struct BrokerExplanation: Sendable, Encodable {
     /// Why nothing is known: every node that does not answer.
     package var errors: [String: String]
 
-    /// 0 = every node serves all replicas, 1 = some does not, 2 = none serves any.
-    package var exitStatus: Int32 {
+    /// It covers the nodes that serve the replicas. A broker that none serves counts as a wrong name.
+    package var conclusion: Conclusion {
         let opinions = replicas.flatMap(\.nodes)
-        if !opinions.contains(where: { $0.serves == true }) { return 2 }
-        return opinions.allSatisfy { $0.serves == true } ? 0 : 1
+        return Conclusion(.report, covered: opinions.count { $0.serves == true }, of: opinions.count)
     }
 
     /// Explains all replicas of a group, or one.

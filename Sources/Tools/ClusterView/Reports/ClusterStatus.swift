@@ -94,8 +94,8 @@ package struct ClusterStatus: Sendable, Encodable {
     package var nodes: [Node]
     /// All brokers, sorted by cluster, name and id.
     package var brokers: [Broker]
-    /// Whether every node answers and none differs.
-    package var isHealthy: Bool
+    /// Whether every node answers, none differs, and no problem is critical.
+    package var isHealthy = false
 
     /// The broken parts, the gravest first, each with its effects.
     package var causes: [ClusterCause]
@@ -112,13 +112,18 @@ package struct ClusterStatus: Sendable, Encodable {
     /// The nodes of the cluster that were not asked; nil for none.
     private var leftOut: [String]?
 
-    /// 0 = all nodes answer and agree, 1 = some does not, or a problem is critical, 2 = none answers.
-    package var exitStatus: Int32 { max(exitStatus(failingOn: .critical), isHealthy ? 0 : 1) }
-    /// As `exitStatus`, but 1 whenever the verdict is `NOT OK`.
-    package var strictExitStatus: Int32 { exitStatus == 0 && !judged.causes.isEmpty ? 1 : exitStatus }
-    /// 1 if a problem has this level or a worse one, 2 if no node answers, and otherwise 0.
-    package func exitStatus(failingOn level: Problem.Level) -> Int32 {
-        !nodes.contains(where: \.isUp) ? 2 : judged.level.map { $0 >= level } == true ? 1 : 0
+    /// It fails if a node does not answer or differs, or if a problem is critical.
+    package var conclusion: Conclusion { conclusion(hasFault: !model.isHealthy || judged.level == .critical) }
+    /// It also fails whenever the verdict is `NOT OK`.
+    package var strictConclusion: Conclusion { conclusion(hasFault: !isHealthy || !judged.causes.isEmpty) }
+    /// It fails only if a problem has this level or a worse one.
+    package func conclusion(failingOn level: Problem.Level) -> Conclusion {
+        conclusion(hasFault: judged.level.map { $0 >= level } == true)
+    }
+
+    /// A node that does not answer is a problem with a level, so the report covers it.
+    private func conclusion(hasFault: Bool) -> Conclusion {
+        Conclusion(.report, nodes.contains(where: \.isUp) ? .all : .nothing, hasFault: hasFault)
     }
 
     let judged: Verdict
@@ -144,10 +149,11 @@ package struct ClusterStatus: Sendable, Encodable {
                 cluster: row.cluster, name: row.name, id: row.id, address: row.address,
                 nodes: Dictionary(sights, uniquingKeysWith: { first, _ in first }))
         }
-        (isHealthy, causes, findings) = (model.isHealthy, judged.attribution.causes, judged.attribution.findings)
+        (causes, findings) = (judged.attribution.causes, judged.attribution.findings)
         (problemGroups, differenceGroups) = (judged.attribution.problemGroups, judged.attribution.differenceGroups)
         (level, verdict) = (judged.level?.rawValue ?? "ok", judged.sentence())
         leftOut = model.leftOut.isEmpty ? nil : model.leftOut
+        isHealthy = conclusion.isOK
     }
 
     /// All nodes of a model, with whom each differs and how its peers are.

@@ -1,4 +1,5 @@
 import Basics
+import ClusterView
 import TerminalText
 
 /// What `hearsay replay` has found.
@@ -47,8 +48,10 @@ package struct ReplayReport: Hashable, Sendable, Encodable {
     /// Answers that were held against recorded ones.
     private var compared: Int { kinds.reduce(0) { $0 + $1.same + $1.different + $1.unanswered } }
 
-    /// 0 = all answers say the same, 1 = some do not, 2 = nothing could be replayed.
-    package var exitStatus: Int32 { failure != nil ? 2 : mismatches > 0 ? 1 : 0 }
+    /// A replay that has failed is no result.
+    package var conclusion: Conclusion {
+        Conclusion(.report, failure == nil ? .all : .nothing, hasFault: mismatches > 0)
+    }
 
     /// The report for people, without line feeds.
     package func lines(colour: Bool) -> [String] {

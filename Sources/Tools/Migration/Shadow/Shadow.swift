@@ -44,6 +44,8 @@ package final class Shadow {
     private var failure: ShadowFailure?
     private var last: ShadowResult?
     private var readings = 0
+    /// See `ShadowReading.unlisting`.
+    private var unlisting: Set<ShadowServer> = []
     private var healed = 0
     private var lastDiffering: Instant?
     private var nextFull = Instant.zero
@@ -110,13 +112,15 @@ package final class Shadow {
         reading = ShadowReading(
             platform: platform, connections: connections, options: options, only: isRecheck ? tracker.topics : nil
         ) { [weak self] in self?.took($0) }
+        reading?.unlisting = unlisting
         reading?.start()
     }
 
     private func took(_ result: Result<ShadowResult, ShadowFailure>) {
         guard !isEnded, let reading else { return }
         let began = reading.began
-        self.reading = nil
+        // After a failure, another program may answer.
+        (self.reading, unlisting) = (nil, (try? result.get()) == nil ? [] : reading.unlisting)
         switch result {
         case .failure(let failure): failed(failure)
         case .success(let result):

@@ -31,7 +31,7 @@ package struct ShadowOptions: Sendable {
     package var timeout = Duration.seconds(3)
     /// Topics whose routes are compared. Default: all that either server lists, without an end.
     package var topics = TopicSelection.all(limit: .max)
-    /// KV namespaces that are compared; a NameServer does not tell which it has.
+    /// KV namespaces that are compared besides those that Hearsay's nodes list.
     package var namespaces = [orderNamespace]
     /// Called for each request before it leaves; nil = requests are not signed.
     package var sign: RequestSigner?

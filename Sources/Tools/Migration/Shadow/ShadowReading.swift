@@ -48,6 +48,8 @@ final class ShadowReading {
     private var listings = [ServerListing(), ServerListing()]
     private var notes: [String] = []
     private var findings: [ShadowFinding] = []
+    /// The namespaces that both servers have been asked for.
+    private var namespaces: [String] = []
     private var unknownTopics: [String] = []
     private var routes: RouteComparison?
     private var waiting = 0
@@ -60,6 +62,8 @@ final class ShadowReading {
     private(set) var topics: [String] = []
     /// Topics compared so far.
     private(set) var compared = 0
+    /// The servers that cannot list their namespaces. Apache's NameServer logs the request, so it is sent only once.
+    var unlisting: Set<ShadowServer> = []
     /// When it began.
     let began: Instant
 
@@ -90,8 +94,8 @@ final class ShadowReading {
                     listing.refusals.append("does not list its topics: \(answer.refusal)")
                 }
             }
-            for namespace in options.namespaces { askForTable(server, namespace) }
         }
+        askForTables(options.namespaces)
         oneListed()
     }
 
@@ -109,6 +113,7 @@ final class ShadowReading {
             if answer.code == ResponseCode.success, let info = try? ClusterInfo.decode(answer.body) {
                 listing.cluster = info
                 listing.clusterBytes = answer.body
+                self?.askForNamespaces(server, version: answer.version)
             } else if attempts > 1 {
                 self?.askForCluster(server, attempts: attempts - 1)
             } else {
@@ -117,9 +122,32 @@ final class ShadowReading {
         }
     }
 
+    private func askForNamespaces(_ server: ShadowServer, version: Int32) {
+        // Apache's 4.x would never answer.
+        if version < RemotingVersion.v5_0_0 { unlisting.insert(server) }
+        if unlisting.contains(server) { return }
+        ask(server, RemotingCommand(request: RequestCode.getAllKVConfig)) { [weak self] listing, answer in
+            if answer.code == ResponseCode.requestCodeNotSupported {
+                self?.unlisting.insert(server)
+            } else if answer.code == ResponseCode.success, let file = try? KVConfigFile(decoding: answer.body) {
+                // Only Hearsay has drains, and routes show their effect.
+                self?.askForTables(file.configTable.keys.filter { $0 != DrainMark.namespace }.sorted())
+            } else {
+                listing.refusals.append("does not list its namespaces: \(answer.refusal)")
+            }
+        }
+    }
+
+    private func askForTables(_ wanted: [String]) {
+        let known = Set(namespaces)
+        for namespace in wanted where !known.contains(namespace) {
+            namespaces.append(namespace)
+            for server in ShadowServer.allCases { askForTable(server, namespace) }
+        }
+    }
+
     private func askForTable(_ server: ShadowServer, _ namespace: String) {
-        let request = RemotingCommand(request: RequestCode.getKVListByNamespace, fields: ["namespace": namespace])
-        ask(server, request) { listing, answer in
+        ask(server, RemotingCommand(listing: namespace)) { listing, answer in
             if answer.code == ResponseCode.success, let table = try? KVTable.decode(answer.body) {
                 listing.keyValues[namespace] = .some(table.table)
             } else if answer.code == ResponseCode.queryNotFound {
@@ -153,9 +181,14 @@ final class ShadowReading {
         for server in ShadowServer.allCases {
             notes += listings[server.index].refusals.map { "the \(server) \($0)" }
         }
-        for namespace in options.namespaces {
+        if !unlisting.isEmpty {
+            let servers = ShadowServer.allCases.filter(unlisting.contains).map { "the \($0)" }
+            notes.append(unlistedNamespacesNote(at: servers, compared: namespaces))
+        }
+        for namespace in namespaces {
             let tables = listings.map { $0.keyValues[namespace] ?? nil }
-            let isUnknown = namespace != ShadowOptions.orderNamespace && tables.allSatisfy { $0?.isEmpty == true }
+            let isNamed = namespace != ShadowOptions.orderNamespace && options.namespaces.contains(namespace)
+            let isUnknown = isNamed && tables.allSatisfy { $0?.isEmpty == true }
             if isUnknown { notes.append("neither server has keys in the namespace '\(namespace)'") }
             if isUnknown || tables.contains(nil) { isIncomplete = true }
         }

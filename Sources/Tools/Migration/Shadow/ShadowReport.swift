@@ -1,4 +1,5 @@
 import Basics
+import ClusterView
 import TerminalText
 
 /// One way in which the servers differ, and all topics that differ in it.
@@ -116,10 +117,11 @@ package struct ShadowReport: Hashable, Sendable, Encodable {
     /// True if something that was to be compared was not, as `notes` explains; otherwise nil.
     package var incomplete: Bool?
 
-    /// 0 = equal, 1 = they differ, a topic is unknown or something was skipped, 2 = one does not answer, or nothing was read to its end.
-    package var exitStatus: Int32 {
-        if readings == 0 || reference.error != nil || candidate.error != nil { return 2 }
-        return differences.isEmpty && unsettled == 0 && unknownTopics.isEmpty && incomplete == nil ? 0 : 1
+    /// With one server silent, or no reading at its end, nothing is compared.
+    package var conclusion: Conclusion {
+        let isBlind = readings == 0 || reference.error != nil || candidate.error != nil
+        return Conclusion(.report, isBlind ? .nothing : .all, hasFault: !differences.isEmpty || unsettled > 0)
+            .partial(if: !unknownTopics.isEmpty || incomplete != nil)
     }
 }
 
@@ -156,7 +158,7 @@ package struct ShadowTable: Sendable {
         let what =
             "\(counted(report.groups, "broker group")), \(counted(report.topics, "topic")), "
             + "\(counted(report.keyValues, "key value"))"
-        switch report.exitStatus {
+        switch report.conclusion.exitStatus {
         case 2 where report.readings == 0: lines.append(paint("nothing could be compared", .red))
         case 2: lines.append(paint("compared \(what) while both answered", .red))
         case 1 where report.differences.isEmpty && report.unsettled == 0 && report.unknownTopics.isEmpty:
