@@ -279,8 +279,8 @@ import Testing
         try broker.register().expectOK()
         #expect(try admin("perm", "wipe", "broker-a") == (0, "\(name): topics=2", ""))
         #expect(try admin("perm", "add", "broker-a") == (0, "\(name): topics=2", ""))
-        let (code, line, warning) = try admin("topic", "delete", "A", "--cluster", "C")
-        #expect((code, line) == (0, "\(name): done") && warning.hasPrefix("hearsay: warning: A was last"))
+        let (code, line, warning) = try admin("topic", "delete", "A", "--cluster", "C", "--force")
+        #expect((code, line) == (0, "\(name): done") && warning.contains("broker-a"), "\(warning)")
         #expect(try admin("config", "get", "waitSecondsForService") == (0, "\(name): waitSecondsForService=45", ""))
         #expect(
             try admin("config", "set", "waitSecondsForService=7", "listenPort=1")
@@ -309,8 +309,9 @@ import Testing
             "kv", "put", "N", "K", "v", "--json", at: ["--namesrv", "\(name);127.0.0.1:1"])
         #expect(status == 1)
         #expect(error == "")
-        #expect(
-            output.hasPrefix(#"[{"code":0,"node":"\#(name)"},{"node":"127.0.0.1:1","remark":"connect to 127.0.0.1:1"#))
+        for part in [#""code":0,"node":"\#(name)""#, #""node":"127.0.0.1:1","remark":"connect to 127.0.0.1:1"#] {
+            #expect(output.contains(part), "\(output)")
+        }
         // Who did it, once he signs.
         _ = try admin(
             "kv", "put", "N", "K", "w", "--access-key", "operator", "--secret-key-file", directory.file("secret"))

@@ -82,7 +82,9 @@ import Testing
         #expect(again.isOK && !again.changed && again.plan.isEmpty)
     }
 
-    @Test(arguments: changes.map(\.1)) func aDryRunFailsWithoutTheRight(change: String) throws {
+    /// Without the right, the node never gets a key to delete.
+    @Test(arguments: changes.map(\.1).filter { !$0.contains("kv delete") })
+    func aDryRunFailsWithoutTheRight(change: String) throws {
         let site = try Site("access: {administer: {networks: [10.9.9.9]}}")
         for line in [change + " --dry-run", change] {
             let command = try site.run(line)
@@ -91,7 +93,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("admin config set serverWorkerThreads=x", "nothing changed"), ("admin config set listenPort=1", "restart"),
+        ("admin config set serverWorkerThreads=x", "nothing changed"), ("admin config set listenPort=2", "restart"),
     ])
     func aDryRunFailsWhereTheNodeRefuses(change: String, reason: String) throws {
         let site = try Site()
@@ -125,7 +127,7 @@ import Testing
         let site = try Site()
         let deletion = try NodeProcess(
             ProductsDirectory.executable("hearsay"), arguments: site.words("admin topic delete A"))
-        #expect(try poll { deletion.errorText.contains("next registration of broker-a") })
+        #expect(poll { deletion.errorText.contains("next registration of broker-a") })
         try site.register(stillHasIt ? [.a, .b] : [.b, .init("D")], version: 2)
         #expect(try deletion.waitForExit(within: .seconds(60)) == .exit(stillHasIt ? 1 : 0), "\(deletion.errorText)")
         #expect(

@@ -89,9 +89,9 @@ import Testing
         #expect(path.status == .exit(1) && path.errors.contains("black list"), "\(path)")
     }
 
-    @Test func deletingAnUnknownTopicIsDoneAndSaid() throws {
+    @Test func deletingAnUnknownTopicIsAWrongName() throws {
         let outcome = try run(["admin", "topic", "delete", "AB", "--namesrv", addresses[0]])
-        #expect(outcome.status == .exit(0) && outcome.output.hasSuffix(": done"))
+        #expect(outcome.status == .exit(2) && outcome.output.isEmpty)
         #expect(outcome.errors.contains("no node knows a topic 'AB'"), "\(outcome)")
     }
 }

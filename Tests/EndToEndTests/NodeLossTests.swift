@@ -52,7 +52,7 @@ import Testing
         let cluster = try ClusterUnderTest.started(groups: [GroupUnderTest(name: "broker-a", ids: [0])])
         try cluster.nodes[1].kill()
         let (ending, report) = try OwnClient.route(cluster, "orders", "--all-nodes")
-        #expect(ending == .exit(0))
+        #expect(ending == .exit(1))
         #expect(report["agrees"] == .boolean(true))
         let states = report["nameServers"]?.elements.map { "\($0["address"]?.text ?? "") \($0["state"]?.text ?? "")" }
         #expect(

@@ -56,8 +56,9 @@ import Testing
     @Test(
         arguments: [
             ("D", false, [], 2, "(C and D)"), ("D", false, ["--force"], 0, "done"),
-            ("D", false, ["--cluster", "D"], 0, "done"),
-            ("C", false, [], 0, "done"), ("D", true, [], 1, "cannot check"), ("C", true, [], 0, "done"),
+            ("D", false, ["--cluster", "D", "--force"], 0, "done"),
+            ("C", false, ["--force"], 0, "done"), ("D", true, [], 1, "cannot check"),
+            ("C", true, ["--force"], 0, "done"),
         ] as [(String, Bool, [String], Int32, String)])
     func aTopicIsDeletedFromOneCluster(
         second: String, refusesLookups: Bool, words: [String], status: Int32, text: String

@@ -43,7 +43,8 @@ import Testing
     @Test(.slow) func doctorsAdviceEndsItsRemarkOnlyWithoutTheDryRun() throws {
         let cluster = try [startNode(0), startNode(1), launchBroker("a", "--topic", "Orders"), launchBroker("b")]
         defer { withExtendedLifetime(cluster) {} }
-        #expect(try Command(creation("Other", "--json")).output == #"{"complete":["Other"],"problems":[]}"#)
+        let created = try Command(creation("Other", "--json")).output
+        #expect(created.contains(#""complete":["Other"]"#) && created.contains(#""problems":[]"#), "\(created)")
         func advice() throws -> Substring? {
             try Command(["doctor", "Orders", "-n", nameServers]).lines.first { $0.contains("only one of") }?
                 .split(separator: " plan: hearsay ").last

@@ -194,8 +194,9 @@ import Testing
             let report = try stage.search(topics: selection)
             #expect(stage.servers.map { $0.count(RequestCode.getRouteInfoByTopic) } == [count, count])
             #expect(report.comparedTopics == count)
+            #expect(report.notes.first?.hasPrefix("ns-1 and ns-2 cannot list namespaces") == true)
             #expect(
-                report.notes
+                report.notes.dropFirst()
                     == (count == 4
                         ? ["compared 4 of 15 topics; raise --topic-limit, or select topics with --topics"] : []))
         }
@@ -268,7 +269,10 @@ import Testing
         let report = try stage.search(batchSize: 1)
         #expect(stage.servers[1].count(RequestCode.getRouteInfoByTopic) == 1)
         #expect(report.comparedTopics == 15 && report.differences == [])
-        #expect(report.notes.map { $0.prefix(46) } == ["ns-2: it stopped answering while routes were c"])
+        #expect(
+            report.notes.map { $0.prefix(46) } == [
+                "ns-1 and ns-2 cannot list namespaces, so key-v", "ns-2: it stopped answering while routes were c",
+            ])
     }
 
     /// A node that was down at first is compared in full once it is up.

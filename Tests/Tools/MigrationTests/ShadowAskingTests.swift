@@ -85,7 +85,7 @@ private final class StandIn: RemotingServerHandler {
         #expect(routes.count { $0["acceptStandardJsonOnly"] == "true" && $0.version == RemotingVersion.v5_3_3 } == 30)
         #expect(routes.count { $0.version == 317 && $0.language == LanguageCode.go.rawValue } == 30)
         #expect(server.asked.allSatisfy { $0["AccessKey"] == "me" })
-        #expect(Set(server.asked.map(\.code)) == [105, 106, 206, 219])
+        #expect(Set(server.asked.map(\.code)) == [105, 106, 206, 219, 29004])
     }
 
     /// A server that keeps its answers gets no more than a few requests, and is then said not to answer.

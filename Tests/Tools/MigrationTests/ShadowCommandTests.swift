@@ -98,7 +98,7 @@ private func shadow(
                 "addresses broker-c S,T: 0 at 10.0.0.3:10911; cluster C, a slave may act as master | "
                     + "1 at 10.0.0.3:10911; cluster C, a slave may act as master",
                 "order - A: 'broker-a:8' | none",
-                "keyValue - MINE/k: '1' | none",
+                "keyValue - MINE/k,UNASKED/k: '1' | none",
                 "keyValue - ORDER_TOPIC_CONFIG/only: 'x' | none",
             ], "\(found.joined(separator: "\n"))")
     }

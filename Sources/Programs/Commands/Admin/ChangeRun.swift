@@ -70,7 +70,7 @@ struct ChangeRun {
             if let obstacle = plan.obstacles[index] {
                 return Outcome(node: target.nodes[index].name, result: .failed, remark: obstacle.reason)
             }
-            return outcome(of: answers[index] ?? [], to: writes, at: target.nodes[index].name)
+            return outcome(of: answers[index] ?? [], to: writes, of: plan.writes.count, at: target.nodes[index].name)
         }
         try verify(plan)
     }
@@ -94,10 +94,12 @@ struct ChangeRun {
         return Dictionary(uniqueKeysWithValues: zip(nodes, refusals))
     }
 
-    private func outcome(of answers: [ClusterTarget.Answer], to writes: [ChangePlan.Write], at node: String) -> Outcome
-    {
-        let done = answers.count { $0.code == ResponseCode.success }
-        let count = writes.count > 1 && !options.dryRun ? "\(done) of \(writes.count) keys" : nil
+    /// - Parameter total: also counts the writes that were done before.
+    private func outcome(
+        of answers: [ClusterTarget.Answer], to writes: [ChangePlan.Write], of total: Int, at node: String
+    ) -> Outcome {
+        let done = total - writes.count + answers.count { $0.code == ResponseCode.success }
+        let count = total > 1 && !options.dryRun ? "\(done) of \(total) keys" : nil
         if let failure = answers.first(where: { $0.code != ResponseCode.success }) {
             let remark = failure.reason + (count.map { "; done: \($0)" } ?? "")
             return Outcome(node: node, result: .failed, code: failure.code, remark: remark)

@@ -16,12 +16,12 @@ struct QueueRemoval: Change {
 
     func plan(at target: ClusterTarget) throws -> ChangePlan {
         var plan = ChangePlan()
-        let look = try TopicLook(topic, in: cluster, at: target)
         guard target.leftOut.isEmpty else {
             let names = enumeration(shortened(target.leftOut.map(\.name)))
             plan.refusals = ["nothing was deleted, because the change would not reach \(names); \(target.advice)"]
             return plan
         }
+        let look = try TopicLook(topic, in: cluster, at: target)
         plan.refusals = refusals(look.states, target) { answer in
             if answer.document(TopicState.self)?.deletesQueues == true { return nil }
             let isAnswered = [ResponseCode.success, ResponseCode.requestCodeNotSupported].contains(answer.code)

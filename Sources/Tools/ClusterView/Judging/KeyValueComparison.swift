@@ -50,7 +50,9 @@ extension ClusterComparison {
         let decision = values.count == 1 ? "to set it everywhere, " : "decide which value is right; to set the first, "
         // A change that leaves out a node exits with 1, even if that node has the value.
         let targets = sides.flatMap(\.members).addressList
-        let put = ShellCommand("hearsay admin kv put", [namespace, key, values[0]], options: ["-n", targets])
+        // A node has this value already, so it is copied even if it is an order that clients cannot parse.
+        let options = ["-n", targets] + (namespace == orderNamespace ? ["--force"] : [])
+        let put = ShellCommand("hearsay admin kv put", [namespace, key, values[0]], options: options)
         let delete =
             sides.contains { $0.value == nil }
             ? "; if it was deleted on purpose, hearsay admin kv delete on the others" : ""
