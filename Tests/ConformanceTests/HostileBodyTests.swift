@@ -33,7 +33,7 @@ import Testing
             #expect(answer.code == 1)
             #expect(answer.remark?.contains("inflates to more than") == true, "\(answer.headerText)")
         }
-        try stage.expectUnharmed(peak: 96)
+        try stage.expectUnharmed(peak: 71)
     }
 
     /// A count of topics that the body does not hold is not believed.
@@ -45,7 +45,7 @@ import Testing
         let answer = try stage.connect().register(registration("liar", body: body, compressed: true))
         #expect(answer.code == 1)
         #expect(answer.remark?.contains("Failed to decode RegisterBrokerBody") == true, "\(answer.headerText)")
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     @Test(arguments: ["[", "{\"a\":", "{\"topicConfigSerializeWrapper\":", "[{\"a\":"])
@@ -61,7 +61,7 @@ import Testing
         }
         #expect(try connection.call(318, body: String(repeating: opening, count: 20_000)).code != nil)
         #expect(try connection.call(217, ["topic": "deep"], body: String(repeating: opening, count: 200_000)).code == 1)
-        try stage.expectUnharmed(peak: 48)
+        try stage.expectUnharmed(peak: 23)
     }
 
     @Test(arguments: ["[", "{\"a\":", "{\"extFields\":", "{\"extFields\":{\"a\":"])
@@ -73,7 +73,7 @@ import Testing
             try connection.send(rawFrame(header: header))
             try connection.expectClose()
         }
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     /// A header within the limit of bytes, with more fields than any request has.
@@ -83,7 +83,7 @@ import Testing
         let connection = try stage.connect()
         try connection.send(rawFrame(header: "{\"code\":105,\"extFields\":{\(fields)}}"))
         try connection.expectClose()
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     @Test(arguments: [false, true])
@@ -105,7 +105,7 @@ import Testing
             #expect(try connection.queues(name) == ["wide": RouteQueue(read: 4, write: 4)])
         }
         #expect(try connection.route("t100000").code == 17)
-        try stage.expectUnharmed(peak: 128)
+        try stage.expectUnharmed(peak: 103)
     }
 
     @Test(arguments: [false, true])
@@ -129,7 +129,7 @@ import Testing
         let longest = String(name.dropLast())
         #expect(try connection.register(Registration { $0.topics = [.a, RegisteredTopic(longest)] }).code == 0)
         #expect(try connection.queues(longest) == ["broker-a": RouteQueue()])
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     @Test func moreTopicsThanAllowed() throws {
@@ -149,7 +149,7 @@ import Testing
         // A broker whose topics are all known needs no room.
         let known = Registration { $0.topics = [RegisteredTopic("t1"), RegisteredTopic("t2")] }
         #expect(try connection.register(known).code == 0)
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     @Test func moreBrokersThanAllowed() throws {
@@ -166,6 +166,6 @@ import Testing
         #expect(try connection.register(replica(1)).code == 0)
         try connection.unregister(id: "1", address: "10.0.0.2:10911")
         #expect(try connection.register(replica(2)).code == 0)
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 }

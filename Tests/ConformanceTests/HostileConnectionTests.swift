@@ -17,7 +17,7 @@ import Testing
         for _ in 0..<4 {
             for connection in connections { try connection.send([UInt8](repeating: UInt8(ascii: " "), count: 700)) }
         }
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
         for connection in connections { try connection.expectSilence(for: .zero) }
     }
 
@@ -28,7 +28,7 @@ import Testing
         let connection = try stage.connect()
         try connection.send(bigEndian(Int32(16_777_212)) + bigEndian(size))
         try connection.expectClose()
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     /// Lookups that arrive byte by byte over many connections at once are all answered.
@@ -39,7 +39,7 @@ import Testing
             for connection in connections { try connection.send([byte]) }
         }
         for connection in connections { #expect(try connection.receiveFrame().code == 0) }
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     /// What ends its direction gets its answers and is closed; what says nothing is closed after a while.
@@ -61,7 +61,7 @@ import Testing
         for _ in 0..<2 { #expect(try whole.receiveFrame().code == 0) }
         try whole.expectClose()
         for connection in silent + inside { try connection.expectClose() }
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     @Test func floodOfConnections() throws {
@@ -72,13 +72,13 @@ import Testing
             let connection = try stage.connect()
             if index % 2 == 0 { connection.reset() } else { connection.close() }
         }
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
         let silent = try (0..<count).map { _ in try stage.connect() }
         #expect(poll { stage.openSockets >= before + count })
-        try stage.expectUnharmed(peak: 48)
+        try stage.expectUnharmed(peak: 23)
         for connection in silent { connection.close() }
         #expect(poll { stage.openSockets <= before })
-        try stage.expectUnharmed(peak: 48)
+        try stage.expectUnharmed(peak: 23)
     }
 
     /// A flood that says nothing displaces nobody who is served.
@@ -91,7 +91,7 @@ import Testing
         for connection in served { #expect(try connection.call(206).code == 0) }
         for connection in silent { connection.close() }
         #expect(!stage.process.errorText.contains("event=displaced"))
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     /// A process that may open few files closes connections, whether it makes room itself or the system has no more.
@@ -106,7 +106,7 @@ import Testing
         #expect(try control.call(101, ["namespace": "N", "key": "k"]).fields?["value"] == "v")
         // Not a line for each connection that was closed.
         #expect(stage.process.errorText.split(separator: "\n").count < 20)
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     // MARK: Peers that do not read
@@ -156,7 +156,7 @@ import Testing
         #expect(isDropped)
         #expect(sent < bytes.count / 2, "\(sent) of \(bytes.count) bytes")
         #expect(try stage.counter("lookups") < 50_000)
-        try stage.expectUnharmed(peak: 48)
+        try stage.expectUnharmed(peak: 23)
     }
 
     /// The same from one that reads: every answer comes, in order.
@@ -177,7 +177,7 @@ import Testing
             }
         }
         try reader.expectSilence(for: .zero)
-        try stage.expectUnharmed(peak: 48)
+        try stage.expectUnharmed(peak: 23)
     }
 
     /// Three thousand requests in one read, each with an answer of 45 KB or work to do: a turn is bounded in bytes and time,
@@ -194,11 +194,11 @@ import Testing
         let attackers = try (0..<4).map { _ in try stage.connect() }
         let request = rawFrame(header: "{\"code\":\(code)}")
         for attacker in attackers { try attacker.send([UInt8]([[UInt8]](repeating: request, count: 3_000).joined())) }
-        try stage.expectUnharmed(peak: 48)
-        for _ in 0..<5 { try stage.expectUnharmed(peak: 48) }
+        try stage.expectUnharmed(peak: 23)
+        for _ in 0..<5 { try stage.expectUnharmed(peak: 23) }
         for attacker in attackers { attacker.reset() }
         #expect(stage.slowestBystander < .seconds(5))
-        try stage.expectUnharmed(peak: 48)
+        try stage.expectUnharmed(peak: 23)
     }
 
     /// Each change of the configuration is stored before its answer; many at once are not as many copies of all of it.
@@ -214,6 +214,6 @@ import Testing
             try attacker.send(RawRequest(102, ["namespace": "N", "key": "none"]).frame(opaque: 1))
         }
         for attacker in attackers { #expect(try attacker.receiveFrame(within: .seconds(30)).code == 0) }
-        try stage.expectUnharmed(peak: 48)
+        try stage.expectUnharmed(peak: 23)
     }
 }

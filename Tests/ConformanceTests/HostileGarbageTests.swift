@@ -61,7 +61,7 @@ import Testing
             #expect(connection.closes(within: .seconds(20)), "seed \(seed)")
         }
         try expectIntactTables(stage, seed)
-        try stage.expectUnharmed(peak: 48)
+        try stage.expectUnharmed(peak: 23)
     }
 
     /// Everything listed can be looked up, and a broker comes and goes as on a fresh node.

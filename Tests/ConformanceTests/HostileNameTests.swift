@@ -62,7 +62,7 @@ import Testing
             try connection.unregister(cluster: "C" + name, broker: name, address: name + ":1").code == 0)
         #expect(try connection.group(name, cluster: "C" + name).isEmpty)
         expectHonestLog(stage)
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     /// Bytes that are no UTF-8: a JSON header ends its connection, a body is refused, and no answer passes them on.
@@ -93,7 +93,7 @@ import Testing
             }
         }
         expectHonestLog(stage)
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 
     /// Refused names as long as a header allows neither stay in memory nor go to the log whole.
@@ -118,6 +118,6 @@ import Testing
         #expect(try connection.call(29001).body.count < 1 << 20)
         #expect(stage.process.errorText.utf8.count < 1 << 20)
         expectHonestLog(stage)
-        try stage.expectUnharmed(peak: 48)
+        try stage.expectUnharmed(peak: 23)
     }
 }

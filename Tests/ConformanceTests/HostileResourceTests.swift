@@ -25,9 +25,9 @@ import Testing
             try? connection.send(begun)
         }
         #expect(connections.contains { $0.closes(within: .zero) })
-        try stage.expectUnharmed(peak: 200)
+        try stage.expectUnharmed(peak: 175)
         connections.removeAll()
-        try stage.expectUnharmed(peak: 200)
+        try stage.expectUnharmed(peak: 175)
     }
 
     /// A change that the disk does not take is refused and not in force, what was there stays whole, and what fits is written
@@ -56,6 +56,6 @@ import Testing
         #expect(stage.process.errorText.contains("key-values cannot be written"))
         #expect(stage.process.errorText.contains("key-values can be written again"))
         #expect(stage.file(named: "kvConfig.json.tmp") == nil)
-        try stage.expectUnharmed(peak: 32)
+        try stage.expectUnharmed(peak: 7)
     }
 }
