@@ -59,7 +59,7 @@ final class Wire {
     /// By broker: the latest `Contact.registrationClosedAt` or `rejectedAt`, also of a node that has restarted since.
     private(set) var doubtedAt: [Int: Int64] = [:]
     /// By node, then broker name: the last registration with id 0, and the last one over another connection that was still open then.
-    private var masters: [[String: (stream: SimulatedStream, time: Int64, rivalTime: Int64?)]]
+    private var masters: [[String: (stream: SimulatedStream, time: Int64, clock: Instant, rivalTime: Int64?)]]
     /// By `KeyedHash.replica`: the brokers whose ports have refused or closed the probe of a node without a registration connection.
     private var refusing: [UInt64: Int] = [:]
     private static let heartbeatCodes = [
@@ -98,7 +98,8 @@ final class Wire {
         return commands["\(request.code) \(request["topic"] ?? request["brokerName"] ?? "")"]
     }
 
-    /// When another connection than the present one last registered the group's master at the node.
+    /// When another connection than the present one last registered the group's master at the node. It is later by the time for
+    /// which the node's clock has stood still since, because no node can measure that time.
     func rivalRegistration(of name: String, at node: SimulatedNode) -> Int64? { masters[node.index][name]?.rivalTime }
 
     /// Call when the node's process has ended.
@@ -180,7 +181,9 @@ final class Wire {
             {
                 let last = masters[node.index][name]
                 let isRival = last?.stream !== stream && last?.stream.phase == .open
-                masters[node.index][name] = (stream, time, isRival ? last?.time : last?.rivalTime)
+                let stalled = last.map { time - $0.time - (node.host.now - $0.clock).wholeNanoseconds } ?? 0
+                let rival = (isRival ? last?.time : last?.rivalTime).map { $0 + stalled }
+                masters[node.index][name] = (stream, time, node.host.now, rival)
             }
             // Gossip can carry an unregistration to every node.
             if header.code == RequestCode.unregisterBroker, let address = header.string("brokerAddr") {
