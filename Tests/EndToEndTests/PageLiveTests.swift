@@ -110,7 +110,7 @@ struct PageLiveTests {
         let page = try session.open("#topics")
         func expectFirst(_ names: String) throws {
             try page.expect(
-                "[...document.querySelectorAll('#topic-list a')].slice(0, 3).map((one) => one.text).join() === '\(names)'"
+                "[...document.querySelectorAll('#topic-list table a')].slice(0, 3).map((one) => one.text).join() === '\(names)'"
             )
         }
         try expectFirst("typo,payments,used")

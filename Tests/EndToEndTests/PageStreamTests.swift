@@ -175,7 +175,7 @@ import Testing
         let answer = try RawConnection.get(path, port: port)
         #expect(answer.status == status, "\(answer.text)")
         if path.hasPrefix("/page/topics?") {
-            #expect(answer.text.hasPrefix(#"{"node":"namesrv","count":1,"topics":["A"],"#))
+            #expect(answer.text.hasPrefix(#"{"node":"namesrv","count":1,"page":1,"pageSize":200,"topics":["A"],"#))
         }
         if path.hasSuffix("=none") { #expect(answer.text.contains(#""code":17"#)) }
     }

@@ -100,6 +100,12 @@ private final class Stage {
         try reload(0, more: "tls: {certificate: days\(days).pem, privateKey: days\(days).key}")
     }
 
+    func unregister(_ master: String) throws {
+        let (port, connections) = try #require(brokers["\(master):0"])
+        let fields = ["clusterName": "C", "brokerName": master, "brokerId": "0", "brokerAddr": port.address]
+        for connection in connections { try connection.call(104, fields).expectOK() }
+    }
+
     func crash(_ broker: String) { for connection in brokers[broker]?.connections ?? [] { connection.close() } }
 
     @discardableResult func run(_ words: String...) throws -> Command {
@@ -245,6 +251,14 @@ private final class Stage {
                 nodes: 2, events: ("configured", "configured"), begin: { try $0.reload(0, listing: 3) },
                 end: { try $0.reload(0) })
         case .masterless, .lostBroker: losingMaster(isActing: false)
+        case .absentMaster:
+            Story { stage in
+                try stage.register("other")
+                try stage.register("a") { $0.heartbeatTimeoutMillis = "3000" }
+                try stage.unregister("a")
+            } end: {
+                try $0.register("a")
+            }
         case .actingMaster: losingMaster(isActing: true)
         case .silentBroker:
             Story(

@@ -226,10 +226,10 @@ tests:
             exp_annotations:
               runbook_url: file:///usr/share/doc/hearsay/docs/alerts.md#hearsaybrokerlost
               summary: >-
-                broker-a:1 disappeared without unregistering
+                broker-a:1 has left, and has not returned
               description: >-
-                The broker crashed or cannot be reached. Check its process, its log and the network. If it was removed on purpose,
-                the alert ends after one hour; stop brokers with SIGTERM, so that they unregister.
+                The broker crashed, cannot be reached, or is a master that was stopped without a drain. Check its process, its log and
+                the network. If it was removed on purpose, the alert ends after one hour; for a master, also with hearsay drain.
   - name: ports do not answer
     interval: 10s
     input_series:

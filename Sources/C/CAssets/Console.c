@@ -51,6 +51,9 @@ static const struct hearsay_asset assets[] = {
     {"page.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/page.js"
     , 0}},
+    {"pager.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/pager.js"
+    , 0}},
     {"patch.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/patch.js"
     , 0}},

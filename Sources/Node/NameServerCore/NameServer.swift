@@ -148,6 +148,7 @@ package struct NameServer: ~Copyable {
         case RequestCode.getBrokerMemberGroup: members(header, arrival, &output)
         case RequestCode.unregisterBroker:
             let broker = try registrations.unregisterBroker(header, arrival, &registry, &output, &directives)
+            if keyValues.drains[broker.name] != nil { registry.events.stopped.forget(group: broker.name) }
             if broker.id == 0, serving.isStarting { directives.append(.masterUnregistered(broker.name)) }
         case RequestCode.getBrokerClusterInfo: responder.answerClusters(arrival, registry, &output)
         case RequestCode.wipeWritePermOfBroker:

@@ -101,11 +101,14 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         package var isReplaced: Bool?
         /// How long it had been silent before; nil if it was on time.
         package var silenceMillis: Int64?
+        /// Whether an operator has drained its group since, which makes it a planned stop.
+        package var isDrained: Bool?
 
         package init(
             cluster: String, name: String, id: Int64, address: String, sinceMillis: Int64, isReplaced: Bool? = nil,
-            silenceMillis: Int64? = nil
+            silenceMillis: Int64? = nil, isDrained: Bool? = nil
         ) {
+            self.isDrained = isDrained
             (self.cluster, self.name, self.id, self.address) = (cluster, name, id, address)
             (self.sinceMillis, self.isReplaced, self.silenceMillis) = (sinceMillis, isReplaced, silenceMillis)
         }
@@ -248,6 +251,8 @@ package struct NodeStatus: Codable, Hashable, Sendable {
     /// A status without this member cannot be read, because it would look like that of a node without problems.
     package var openFindings = FindingList(items: [])
     package var topics: TopicReport?
+    /// For the excluded brokers of the group that the request names in its field `listingsOf`; nil for none.
+    package var listings: [ExcludedListing]?
     /// The number of topics with a route, including those of learned brokers; nil if it equals `totals.topics`.
     package var servedTopics: Int?
     /// The events after the one asked for, oldest first.

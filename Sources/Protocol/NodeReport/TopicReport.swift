@@ -55,6 +55,8 @@ package struct TopicReport: Codable, Hashable, Sendable {
         package var queues: [String: [Int32]]
         /// How many topics are left out.
         package var omitted: Int
+        /// Of a group that has left: up to 200 of its topics that clients still ask this node for, sorted.
+        package var inUse: [String]?
     }
 
     /// The `key` of each topic that applications have asked for in the last two minutes, without RocketMQ's own and unknown ones.

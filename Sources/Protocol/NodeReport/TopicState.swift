@@ -61,6 +61,8 @@ package struct TopicState: Codable, Sendable {
     package var hasLostBrokers: Bool?
     /// The groups that take or took its sends, lost ones included. Nil unless they were asked for and the node remembers all.
     package var groups: [String]?
+    /// With the field `groups`: those that have had the topic, and whose master has stayed away since it unregistered. Nil for none.
+    package var absentGroups: [String]?
     /// The groups whose master lacks the topic, and whose queues the node has made read-only without an operator's order.
     /// They take sends again as soon as the topic is created there. Nil for none.
     package var closedGroups: [String]?

@@ -11,7 +11,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     // Warnings: brokers are missing, or do not reach a node.
     case unansweringMaster, isolated, partition, brokerOutOfSight, droppedTopics
     case masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
-    case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster
+    case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster, absentMaster
     case sharedTopic
     case refusesBrokers, refusedBroker, refusedCluster, noBrokers, allBrokersCut, noHeartbeats
     case refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave
@@ -433,8 +433,10 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "broker group {subject} has no master, so producers cannot send to it",
                     "Broker 组 {subject} 没有 Master，生产者无法向其发送消息"),
                 advice: Text(
-                    "check on its host whether {subject}:0 runs. If it does, check its namesrvAddr and its network; if not, start it or promote a slave. If the group is meant to be read-only, set brokerPermission=4 in its broker.conf",
-                    "请先在主机上确认 {subject}:0 是否在运行。如果在运行，请检查其 namesrvAddr 和网络；否则请启动它，或把一个 Slave 切换为 Master。如果该组本应只读，请在 broker.conf 中设置 brokerPermission=4。"
+                    Text.mayHang.english
+                        + "check on its host whether {subject}:0 runs. If it does, check its namesrvAddr and its network; if not, start it or promote a slave. If the group is meant to be read-only, set brokerPermission=4 in its broker.conf",
+                    Text.mayHang.chinese
+                        + "请先在主机上确认 {subject}:0 是否在运行。如果在运行，请检查其 namesrvAddr 和网络；否则请启动它，或把一个 Slave 切换为 Master。如果该组本应只读，请在 broker.conf 中设置 brokerPermission=4。"
                 ),
                 several: Text("{count} broker groups have no master", "{count} 个 Broker 组没有 Master"),
                 adviceForSeveral: Text(
@@ -468,8 +470,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
             Entry(
                 sentence: Text("no node receives heartbeats from {subject}", "所有节点都收不到 {subject} 的心跳"),
                 advice: Text(
-                    "check its process and its log[ on {host}], and the network from that host",
-                    "请检查该 Broker [在 {host} 上]的进程和日志，以及该主机的网络。"),
+                    Text.mayHang.english + "check its process and its log[ on {host}], and the network from that host",
+                    Text.mayHang.chinese + "请检查该 Broker [在 {host} 上]的进程和日志，以及该主机的网络。"),
                 several: Text("no node receives heartbeats from {count} brokers", "所有节点都收不到 {count} 个 Broker 的心跳"),
                 adviceForSeveral: .checkBrokers)
         case .silentAtNode:
@@ -531,6 +533,21 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 sentence: Text(
                     "the former {subject} at {address} has not returned after an election",
                     "原 {subject}（{address}）在主从切换后没有恢复"))
+        case .absentMaster:
+            Entry(
+                alert: "HearsayBrokerLost",
+                sentence: Text(
+                    "{subject}[ at {address}] has shut down without a drain and has not returned, so its unread messages may be stranded",
+                    "{subject}[（{address}）] 未摘流就已停止，且没有恢复，其中未消费的消息可能无法读取"),
+                advice: Text(
+                    "start it again. If it is retired and has no unread messages, end this warning with hearsay drain[ {argument}]",
+                    "请重新启动它。如果它已弃用且没有未消费的消息，可运行 hearsay drain[ {argument}] 消除此警告。"),
+                several: Text(
+                    "{count} masters have shut down without a drain and have not returned, so their unread messages may be stranded",
+                    "{count} 个 Master 未摘流就已停止，且没有恢复，其中未消费的消息可能无法读取"),
+                adviceForSeveral: Text(
+                    "start them again. For one that is retired and has no unread messages, end this warning with hearsay drain",
+                    "请重新启动它们。对于已弃用且没有未消费消息的 Master，可运行 hearsay drain 消除此警告。"))
         case .noBrokers:
             Entry(
                 alert: "HearsayNotReady",
@@ -1086,6 +1103,10 @@ extension Problem.Text {
         "请确认 Broker 的 namesrvAddr 包含 {nodes*}，然后检查 Broker 到节点的网络，最后查看节点日志。")
     fileprivate static let runDiff = Self(
         "hearsay diff --all shows each difference and how to fix it", "运行 hearsay diff --all 可查看每项差异及处理方法。")
+    /// It comes before the advice for a silent broker.
+    fileprivate static let mayHang = Self(
+        "[{hung?}its host accepts connections, so the process may hang or be overloaded; look at its GC log and at jstack, and restart it if it does not recover. Otherwise ]",
+        "[{hung?}其主机仍接受连接，进程可能已挂起或过载。请查看 GC 日志和 jstack 输出，若不能恢复则重启。若非如此，]")
     fileprivate static let checkBrokers = Self(
         "check the network between these brokers and the nodes, then their processes and logs",
         "请检查这些 Broker 到各节点的网络，以及它们的进程和日志。")

@@ -24,7 +24,7 @@ package struct Statement: Hashable, Sendable {
         /// A line of configuration to paste.
         case setting
         /// Flags, which are set by any value.
-        case refuses, unforced, expired
+        case refuses, unforced, expired, hung
     }
 
     package var problem: Problem

@@ -45,6 +45,8 @@ final class BrokerTopicScan {
     /// How many topics match; nil if the status does not show that.
     private var count: Int?
     private var found: [Topic] = []
+    /// Of a broker that has left: its topics that clients still ask for.
+    private var inUse: [String] = []
 
     /// - Parameters:
     ///   - client: of `query.node` alone. The scan closes it.
@@ -71,10 +73,12 @@ final class BrokerTopicScan {
     private func take(_ group: TopicReport.Group?, matching names: [String]) {
         if let group, group.omitted == 0 || query.search.isEmpty { count = names.count + group.omitted }
         if query.isRouted, count == nil { return listCluster() }
-        (candidates, omitted) = (names, group?.omitted ?? 0)
+        inUse = group?.inUse ?? []
+        let used = Set(inUse)
+        (candidates, omitted) = (names.filter(used.contains) + names.filter { !used.contains($0) }, group?.omitted ?? 0)
         if query.isRouted { return checkNextBatch() }
         checked = min(names.count, Self.topicLimit)
-        found = names.prefix(checked).compactMap { name in
+        found = candidates.prefix(checked).compactMap { name in
             group?.queues[name].flatMap(QueueShape.init).map { Topic(name: name, queues: $0.data) }
         }
         end(.json(result))
@@ -138,6 +142,7 @@ final class BrokerTopicScan {
             let unchecked = candidates.count - checked + omitted
             json.member("count", count ?? (unchecked == 0 ? found.count : nil))
             json.member("unchecked", unchecked)
+            json.member("inUse", inUse)
             json.member("topics", found) { json, topic in
                 json.object { json in
                     json.member("name", topic.name)

@@ -5,22 +5,20 @@ import Remoting
 
 /// Writes the list of clients for `/page/client-list` and `/page/clients`.
 enum ClientListing {
-    /// Clients in one response. Further ones are only counted.
-    static let clientLimit = 200
     /// Topics listed for one client. A proxy or a dashboard looks up thousands.
     static let topicLimit = 20
 
     /// The clients whose address, language, release, view, consumer groups or topics contain `search`, in any case.
-    static func json(_ report: CallerReport, matching search: String) -> [UInt8] {
+    static func json(_ report: CallerReport, matching search: String, page: ListPage) -> [UInt8] {
         let wanted = SearchText(search)
         let clients = report.clients.filter { client in
             [client.address, client.language, client.release ?? "", client.view ?? ""].contains(where: wanted.matches)
                 || client.groups.contains(where: wanted.matches) || client.topics.contains { wanted.matches($0.name) }
         }
         return JSONWriter.object { json in
-            json.member("count", clients.count)
+            page.encode(count: clients.count, to: &json)
             json.member("notes", report.notes)
-            json.member("clients", clients.prefix(clientLimit)) { add($1, to: &$0) }
+            json.member("clients", clients[page.range(in: clients.count)]) { add($1, to: &$0) }
         }
     }
 

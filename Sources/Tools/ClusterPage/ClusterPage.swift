@@ -56,6 +56,7 @@ package final class ClusterPage {
     }
 
     private func respond(to part: String, _ request: HTTPRequest, _ reply: HTTPReply) {
+        let page = ListPage(request.parameter("page"))
         switch part {
         case "stream": open(reply)
         case "explain":
@@ -69,7 +70,7 @@ package final class ClusterPage {
         case "topics":
             questions.topics(
                 .init(text: request.parameter("search") ?? "", includesSystem: request.parameter("system") != "hidden"),
-                reply)
+                page: page, reply)
         case "route":
             guard let topic = named("topic", request, reply) else { return }
             let view = request.parameter("view")
@@ -77,7 +78,7 @@ package final class ClusterPage {
             questions.route(of: topic, inView: view, reply)
         case "clients":
             guard let topic = named("topic", request, reply) else { return }
-            questions.clients(of: topic, matching: "", reply)
+            questions.clients(of: topic, matching: "", page: page, reply)
         case "broker-topics":
             guard let broker = named("broker", request, reply), let cluster = named("cluster", request, reply),
                 let node = named("node", request, reply)
@@ -87,7 +88,7 @@ package final class ClusterPage {
                 system: SystemTopics(of: watch.model), isRouted: request.parameter("routed") != "false")
             questions.brokerTopics(query, watch.model, reply)
         case "client-list":
-            questions.clients(of: nil, matching: request.parameter("search") ?? "", reply)
+            questions.clients(of: nil, matching: request.parameter("search") ?? "", page: page, reply)
         case "history":
             guard let span = span(request, reply) else { return }
             questions.history(of: span, reply)

@@ -60,9 +60,27 @@ final class PageQuestions {
 
     /// Why each node sends clients to a broker, or does not: what `hearsay explain` says, for each address.
     func explain(_ broker: String, at address: String?, _ model: ClusterModel, _ reply: HTTPReply) {
-        explanations.ask(true, reply) { [platform] _, done in
-            platform.send(to: reply, done) {
-                JSONWriter.text { $0.add(encoding: BrokerExplanation(broker, at: address, model.nodes.map(\.reading))) }
+        explanations.ask(true, reply) { [unowned self] _, done in
+            let request = BrokerExplanation.listingRequest(broker, sinceEvent: .max)
+            let (nodes, group, polled) = (nodes, BrokerExplanation.ownTopic(broker), model.nodes.map(\.reading))
+            let finish: ([CallResult?]) -> Void = { [platform] answers in
+                platform.send(to: reply, done) {
+                    var readings = polled
+                    for (index, answer) in answers.enumerated() {
+                        readings[index].status?.listings = answer?.document(NodeStatus.self)?.listings
+                    }
+                    return JSONWriter.text { $0.add(encoding: BrokerExplanation(broker, at: address, readings)) }
+                }
+            }
+            gather(polled, finish) { reading, answered in
+                let status = reading.status
+                let isExcluded =
+                    status?.brokers.contains { $0.name == group && $0.aside != nil } == true
+                    || status?.obstacles.contains { $0.broker == group && $0.obstacle == .excluded } == true
+                guard isExcluded, let node = nodes.nodes.firstIndex(where: { $0.address == reading.address }) else {
+                    return answered(nil)
+                }
+                nodes.call(request, at: node, completion: answered)
             }
         }
     }
@@ -89,13 +107,13 @@ final class PageQuestions {
     // MARK: Topics
 
     /// The table of the topics that match, as `hearsay topics` prints it.
-    func topics(_ search: TopicTable.Search, _ reply: HTTPReply) {
+    func topics(_ search: TopicTable.Search, page: ListPage, _ reply: HTTPReply) {
         topicLists.ask(true, reply) { [unowned self] result, done in
             let failure: String
             switch result {
             case .success(let source):
                 if let opened, let node = opened.nodes.firstIndex(where: { $0.name == source.node }) {
-                    return TopicListing(client: opened, node: node, reply: reply, done: done)
+                    return TopicListing(client: opened, node: node, page: page, reply: reply, done: done)
                         .start(search, in: source, model())
                 }
                 failure = "the connection to \(source.node) was closed; try again"
@@ -158,9 +176,9 @@ final class PageQuestions {
     // MARK: Clients
 
     /// The clients of a topic, or of all, that match `search`, as `hearsay clients` lists them.
-    func clients(of topic: String?, matching search: String, _ reply: HTTPReply) {
+    func clients(of topic: String?, matching search: String, page: ListPage, _ reply: HTTPReply) {
         callers.ask(topic, reply) { [platform] report, done in
-            platform.send(to: reply, done) { ClientListing.json(report, matching: search) }
+            platform.send(to: reply, done) { ClientListing.json(report, matching: search, page: page) }
         }
     }
 

@@ -92,7 +92,7 @@ struct RoundEncoder: Sendable {
         let areFindingsNew = found != findings
         findings = found
         let areGroupsNew = take(attribution)
-        let (nodes, topics) = (ClusterStatus.nodes(of: model), model.topicsInUse)
+        let (nodes, topics) = (ClusterStatus.nodes(of: model), verdict.topics)
         let (kept, sound) = (KeptBrokers.all(brokers, nodes: model.nodes.map(\.name)), model.soundNodes)
         func event(isWhole: Bool) -> [UInt8] {
             JSONWriter.object { json in
@@ -104,8 +104,11 @@ struct RoundEncoder: Sendable {
                     json.member("level", verdict.level?.rawValue ?? "ok")
                     json.member("cause", verdict.causes.first)
                     json.member("causeCount", verdict.causes.count)
+                    json.member("reason", verdict.reason)
                 }
-                if let topics { json.member("topicsInUse", [topics.count, topics.healthy]) { $0.add($1) } }
+                if let topics {
+                    json.member("topicsInUse", [topics.count, topics.healthy, topics.takingSends]) { $0.add($1) }
+                }
                 if !kept.isEmpty { json.member("kept", kept) { $0.add(encoding: $1) } }
                 json.member("nodes", zip(nodes, model.nodes)) {
                     Self.add($1.0, $1.1, isSound: sound.contains($1.0.name), to: &$0)

@@ -6,19 +6,19 @@ import Remoting
 
 /// Fills the table of `/page/topics` with routes, one batch at a time, and replies with it.
 struct TopicListing {
-    /// Topics in one response, and brokers named for one topic. Further ones are only counted.
-    private static let topicLimit = 200
+    /// Brokers named for one topic. Further ones are only counted.
     private static let brokerLimit = 3
 
     let client: ClusterClient
     /// The position of the table's node.
     let node: Int
+    let page: ListPage
     let reply: HTTPReply
     let done: () -> Void
 
     func start(_ search: TopicTable.Search, in source: TopicTable.Source, _ model: ClusterModel?) {
-        client.platform.offload {
-            TopicTable(search, in: source, ranking: .init(model), limit: Self.topicLimit)
+        client.platform.offload { [page] in
+            TopicTable(search, in: source, ranking: .init(model), rows: page.range)
         } completion: {
             fill($0)
         }
@@ -27,7 +27,7 @@ struct TopicListing {
     private func fill(_ table: TopicTable) {
         let requests = table.nextRequests
         if requests.isEmpty || reply.isVoid {
-            reply.send(.json(Self.json(table)))
+            reply.send(.json(Self.json(table, page)))
             return done()
         }
         client.call(requests, at: node) { answers in
@@ -41,10 +41,10 @@ struct TopicListing {
         }
     }
 
-    private static func json(_ table: TopicTable) -> [UInt8] {
+    private static func json(_ table: TopicTable, _ page: ListPage) -> [UInt8] {
         JSONWriter.object { json in
             json.member("node", table.node)
-            json.member("count", table.count)
+            page.encode(count: table.count, to: &json)
             json.member("topics", table.topics.map(\.name))
             json.member("hidden", table.hidden)
             json.member("hasAllClients", table.hasAllClients)

@@ -111,10 +111,11 @@ package struct DoctorReport: Encodable {
     /// It begins with an empty line.
     var queueTable: [String] {
         guard let queues, !queues.isEmpty else { return [] }
-        var table = TextTable([.left("BROKER"), .right("QUEUE"), .right("LAG"), .left("OWNER")])
+        var table = TextTable([.left("BROKER"), .right("QUEUE"), .right("END OFFSET"), .right("LAG"), .left("OWNER")])
         for row in queues {
             let owners = row.owners.map { $0.isEmpty ? "none" : listed($0) } ?? "?"
-            table.add([clipped(row.broker), "\(row.queue)", row.lag?.description ?? "?", owners].map(plain))
+            let numbers = [row.endOffset, row.lag].map { $0?.description ?? "?" }
+            table.add(([clipped(row.broker), "\(row.queue)"] + numbers + [owners]).map(plain))
         }
         return [""] + table.lines
     }

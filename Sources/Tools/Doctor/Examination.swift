@@ -96,7 +96,10 @@ package struct Examination {
                     let finish: (ServerFacts) -> Void = { server in
                         // Without any broker, only a node's status can show that it refuses them.
                         guard isDirect || path.used.isEmpty else { return done(server) }
-                        survey.addProblems(server) { survey.addDepartures(from: consumed, $0, done) }
+                        survey.addProblems(server) {
+                            let isAbsent = $0.problems?.value?.hasAbsentMaster == true
+                            survey.addDepartures(from: isAbsent ? topics : consumed, $0, done)
+                        }
                     }
                     if isInDoubt || hasLoneTopic { survey.listGroups(server, finish) } else { finish(server) }
                 } then: {

@@ -102,6 +102,28 @@ struct ReportLayoutTests {
         }
     }
 
+    @Test(arguments: [Kind.numbers, .longLevels]) func aSweepOpensWithItsQuestionOneSentenceAndOneChart(kind: Kind)
+        throws
+    {
+        let page = try open(kind)
+        let opening = try strings(
+            page, "[...document.querySelectorAll('.question, #fault, #findings p')].map((one) => one.innerText)")
+        #expect(
+            opening.count == 3 && opening[0] == Scenario.sample.question
+                && opening[1].contains(Scenario.sample.faults[0].text))
+        let visible = "[...document.querySelectorAll('figure svg')].filter((one) => one.checkVisibility())"
+        #expect(
+            try page.evaluate("\(visible).length === 1 && \(visible)[0].getBoundingClientRect().width > 800")
+                == .boolean(true))
+    }
+
+    @Test func aPhoneShowsTheHarmOfASurveyWithoutScrolling() throws {
+        let page = try open(.survey, width: 340)
+        let cells = "[...document.querySelectorAll('.survey td[data-title]')]"
+        let fits = "(one) => one.checkVisibility() && one.getBoundingClientRect().right <= 340"
+        #expect(try page.evaluate("\(cells).length > 0 && \(cells).every(\(fits))") == .boolean(true))
+    }
+
     @Test(arguments: Kind.allCases) func aPhoneShowsAllOfThePage(kind: Kind) throws {
         let page = try open(kind, width: 360)
         try page.evaluate("document.querySelectorAll('details').forEach((one) => one.open = true)")

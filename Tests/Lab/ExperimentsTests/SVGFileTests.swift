@@ -33,7 +33,8 @@ import Testing
             ["1", "2", "protect", "stock"].map { "\(figure)-\($0).svg" }
         }
         #expect(files.keys.sorted() == names)
-        #expect(page.ranges(of: "role=\"img\"").count + page.ranges(of: "class=\"heat\"").count == files.count)
+        // The page begins with a copy of one chart.
+        #expect(page.ranges(of: "role=\"img\"").count + page.ranges(of: "class=\"heat\"").count == files.count + 1)
         #expect(files["timeToConverge-stock.svg"]?.contains(">over 10 s<") == true)
     }
 

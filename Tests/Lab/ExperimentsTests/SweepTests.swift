@@ -93,8 +93,8 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
             ])
         #expect(
             SweepAnswer(sweep, of: .sample).paragraphs(of: .sendsFailed) == [
-                "The number of failed sends in stock and protect was lowest with sites=split (median 35), and highest with sites=east (135). "
-                    + "The mean difference, +100 (+100 to +100), is more than chance. It may be just as low with sites=c (36)."
+                "The number of failed sends in stock and protect was lowest in a tie between sites=split and sites=c "
+                    + "(medians from 35 to 36), and highest with sites=east (135)."
             ])
         #expect(sweep.csv.contains("\n\"split\",1,stock,"))
     }
@@ -102,7 +102,23 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
     @Test func noLevelIsCalledLowestByChance() throws {
         let sweep = try Self.madeUp(["a=x,y"], arms: [.off]) { point, run in point == 1 && run == 3 ? 4 : 0 }
         let text = SweepAnswer(sweep, of: .sample).paragraphs(of: .sendsFailed).joined()
-        #expect(text.hasSuffix("had medians from 35 to 37, and no level differs from the lowest by more than chance."))
+        #expect(text.hasSuffix("was a tie between all levels (medians from 35 to 37)."))
+    }
+
+    /// The level with the lowest median has an outlier, so only the other low level differs clearly from the high one.
+    @Test func theSentenceAgreesWithEveryTable() throws {
+        let sweep = try Self.madeUp(["a=high,noisy,low"], arms: [.off]) { point, run in
+            [60, run == 6 ? 900 : -1, 0][point]
+        }
+        let answer = SweepAnswer(sweep, of: .sample)
+        #expect(sweep.levelTables(of: .sendsFailed)[0].rows.last == ["low", "-60 (-60 to -60)"])
+        #expect(
+            answer.lead?.text.hasSuffix(
+                "in a tie between a=noisy and a=low (medians from 34 to 35), and highest with a=high (95).") == true)
+        #expect(
+            answer.rankingRows(of: .sendsFailed).map(\.[3]) == [
+                "tied for lowest", "tied for lowest", "+60 (+60 to +60) above a=low",
+            ])
     }
 
     @Test func eachAxisIsComparedAtEqualLevelsOfTheOthers() throws {

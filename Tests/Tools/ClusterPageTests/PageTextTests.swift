@@ -29,7 +29,8 @@ import Testing
         let untranslated = chinese.filter { !isChinese($0.value) }.keys.sorted()
         #expect(
             untranslated == [
-                "column.broker", "column.topic", "demo.command", "list.comma", "nav.brokers", "nav.topics",
+                "column.broker", "column.topic", "demo.command", "list.comma", "list.semicolon", "nav.brokers",
+                "nav.topics",
                 "role.master", "role.slave",
             ])
     }

@@ -87,7 +87,8 @@ import Testing
         }
         let status = try JSONDecoder().decode(Status.self, from: Data(json.utf8))
         let console = try JSONDecoder().decode(Round.self, from: Data(live.stream.utf8)).verdict
-        #expect(live.screen[1] == status.verdict)
+        let lines = live.screen[2].contains(" in use take") ? 1...2 : 1...1
+        #expect(live.screen[lines].joined(separator: "; ") == status.verdict)
         #expect(console.level == status.level)
         // If no node answers, only the console lists them.
         let cause = console.cause?.replacing(/^no node answers .*/, with: "no node answers")

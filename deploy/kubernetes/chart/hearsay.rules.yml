@@ -287,11 +287,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ if $labels.broker }}{{ $labels.broker }}:{{ $labels.id }}{{ else }}{{ $value }} broker(s){{ end }}{{ if $labels.rocketmq_cluster }} in RocketMQ cluster {{ $labels.rocketmq_cluster }}{{ end }} disappeared without unregistering"
+          summary: "{{ if $labels.broker }}{{ $labels.broker }}:{{ $labels.id }}{{ else }}{{ $value }} broker(s){{ end }}{{ if $labels.rocketmq_cluster }} in RocketMQ cluster {{ $labels.rocketmq_cluster }}{{ end }} has left, and has not returned"
           runbook_url: '{{ or $externalLabels.hearsay_manual "file:///usr/share/doc/hearsay" }}/docs/alerts.md#hearsaybrokerlost'
           description: >-
-            The broker crashed or cannot be reached. Check its process, its log and the network. If it was removed on purpose,
-            the alert ends after one hour; stop brokers with SIGTERM, so that they unregister.
+            The broker crashed, cannot be reached, or is a master that was stopped without a drain. Check its process, its log and
+            the network. If it was removed on purpose, the alert ends after one hour; for a master, also with hearsay drain.
       - alert: HearsayBrokerPortSilent
         expr: count by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="silentPort"}) * on (job, cluster, namespace, service, broker) group_left (rocketmq_cluster) broker:hearsay_problem:chosen > on (job, cluster, namespace, service) group_left count by (job, cluster, namespace, service) (hearsay_unprobed_brokers) / 2
         for: 1m

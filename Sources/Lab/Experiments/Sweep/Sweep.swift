@@ -117,14 +117,21 @@ package struct Sweep: Sendable {
     /// and for each arm its difference from the point that has the first level instead, without units.
     package func levelTables(of figure: Figure) -> [(baseline: String, rows: [[String]])] {
         axes.enumerated().filter { $1.values.count > 1 }.map { index, axis in
-            let first = Scenario.Setting(key: axis.place, value: axis.values[0])
-            let rows = points.filter { $0[index] != first }.map { point -> [String] in
-                var baseline = point
-                baseline[index] = first
+            let rows = pairs(alongAxis: index).map { point, baseline -> [String] in
                 let differences = arms.map { difference(of: figure, in: $0, at: point, from: baseline)?.text ?? "–" }
                 return labels(of: point) + differences.map(figure.withoutUnit)
             }
-            return (name(of: [first]), rows)
+            return (name(of: [Scenario.Setting(key: axis.place, value: axis.values[0])]), rows)
+        }
+    }
+
+    /// Each point that lacks the first level of the axis, with the point that has that level instead.
+    func pairs(alongAxis index: Int) -> [(point: [Scenario.Setting], baseline: [Scenario.Setting])] {
+        let first = Scenario.Setting(key: axes[index].place, value: axes[index].values[0])
+        return points.filter { $0[index] != first }.map { point in
+            var baseline = point
+            baseline[index] = first
+            return (point, baseline)
         }
     }
 

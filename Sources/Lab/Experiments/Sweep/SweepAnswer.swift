@@ -7,8 +7,8 @@ package struct SweepAnswer {
     package let figures: [Figure]
     private let sweep: Sweep
 
-    /// So many levels are named as equal to the lowest. The tables have all.
-    private static let rivalLimit = 3
+    /// So many levels of a tie are named. The table has all.
+    private static let tieLimit = 3
 
     package init(_ sweep: Sweep, of scenario: Scenario) {
         self.sweep = sweep
@@ -20,13 +20,35 @@ package struct SweepAnswer {
         figures = Array((main.filter(changing.contains) + main).prefix(1))
     }
 
-    /// A paragraph for each arm. Arms with the same findings share one.
-    package func paragraphs(of figure: Figure) -> [String] {
-        let texts = sweep.arms.map { findings(of: figure, in: $0) }
+    /// A sentence for each arm. Arms with the same findings share one.
+    package func paragraphs(of figure: Figure) -> [String] { sentences(of: figure).map(\.text) }
+
+    /// The clearest of all sentences, and the ranking that it describes; nil if nothing has a value.
+    var lead: (text: String, ranking: LevelRanking)? {
+        figures.flatMap(sentences).max { $0.ranking.clarity < $1.ranking.clarity }
+    }
+
+    /// For each arm and level: the arm, the level, its median, and its place.
+    func rankingRows(of figure: Figure) -> [[String]] {
+        sweep.arms.compactMap { LevelRanking(figure, in: $0, of: sweep) }.flatMap { ranking in
+            let best = ranking.lowest.count > 1 ? "tied for lowest" : "lowest"
+            return ranking.levels.map { level in
+                let place = level.excess.map {
+                    "\($0.by.map { figure.withoutUnit($0.text) + " " } ?? "")above \(sweep.name(of: $0.over))"
+                }
+                return [ranking.arm.rawValue, sweep.name(of: level.point), figure.words(level.median), place ?? best]
+            }
+        }
+    }
+
+    private func sentences(of figure: Figure) -> [(text: String, ranking: LevelRanking)] {
+        let all = sweep.arms.compactMap { LevelRanking(figure, in: $0, of: sweep) }.map {
+            (text: findings($0), ranking: $0)
+        }
         var seen: Set<String> = []
-        return texts.compactMap(\.self).filter { seen.insert($0).inserted }.map { text in
-            let arms = zip(sweep.arms, texts).filter { $1 == text }.map(\.0.rawValue)
-            return "\(figure.subject) in \(enumeration(arms)) \(text)"
+        return all.filter { seen.insert($0.text).inserted }.map { text, ranking in
+            let arms = all.filter { $0.text == text }.map(\.ranking.arm.rawValue)
+            return ("\(figure.subject) in \(enumeration(arms)) \(text)", ranking)
         }
     }
 
@@ -38,39 +60,28 @@ package struct SweepAnswer {
         ]
     }
 
-    /// What follows the figure and the arm; nil if the arm has no value of the figure.
-    private func findings(of figure: Figure, in arm: Arm) -> String? {
-        let points = sweep.points
-        let ranked = points.compactMap { point in
-            sweep.distribution(of: figure, in: arm, at: point).value(at: 0.5).map { (point: point, median: $0) }
-        }.sorted { $0.median.number < $1.median.number }
-        guard let lowest = ranked.first, let highest = ranked.max(by: { $0.median.number < $1.median.number }) else {
-            return nil
+    /// What follows the figure and the arm.
+    private func findings(_ ranking: LevelRanking) -> String {
+        func medians(_ levels: [LevelRanking.Level]) -> String {
+            let (least, most) = (
+                ranking.figure.words(levels[0].median), ranking.figure.words(levels[levels.count - 1].median)
+            )
+            return least == most ? "median \(least)" : "medians from \(least) to \(most)"
         }
-        let (least, most) = (figure.words(lowest.median), figure.words(highest.median))
-        let scope = ranked.count == points.count ? "at every level" : "at every level that has a value"
-        guard least != most else { return "had a median of \(least) \(scope)." }
-        guard !lowest.median.isLowerBound else {
+        let (levels, lowest) = (ranking.levels, ranking.lowest)
+        guard let highest = ranking.highest, !lowest.isEmpty else {
+            let scope = levels.count == sweep.points.count ? "all levels" : "all levels that have a value"
+            return "was a tie between \(scope) (\(medians(levels)))."
+        }
+        guard !levels[0].median.isLowerBound else {
             return "cannot be ranked, because runs ended too soon; raise duration."
         }
-        func difference(_ point: [Scenario.Setting]) -> Difference? {
-            sweep.difference(of: figure, in: arm, at: point, from: lowest.point)
-        }
-        if ranked.dropFirst().allSatisfy({ difference($0.point)?.isMoreThanChance == false }) {
-            return "had medians from \(least) to \(most), and no level differs from the lowest by more than chance."
-        }
-        var text =
-            "was lowest with \(sweep.name(of: lowest.point)) (median \(least)), and highest with "
-            + "\(sweep.name(of: highest.point)) (\(most))."
-        if let whole = difference(highest.point), whole.interval != nil { text += " " + whole.sentence }
-        let rivals = ranked.dropFirst().filter { other in
-            other.point != highest.point
-                && (difference(other.point).flatMap { $0.size < 0 ? false : $0.isMoreThanChance }.map { !$0 }
-                    ?? (figure.words(other.median) == least))
-        }
-        guard !rivals.isEmpty else { return text }
-        let names = rivals.prefix(Self.rivalLimit).map { "\(sweep.name(of: $0.point)) (\(figure.words($0.median)))" }
-        let rest = rivals.count > names.count ? ["\(rivals.count - names.count) more"] : []
-        return text + " It may be just as low with \(enumeration(names + rest))."
+        let names = lowest.prefix(Self.tieLimit).map { sweep.name(of: $0.point) }
+        let rest = lowest.count > names.count ? ["\(lowest.count - names.count) more"] : []
+        // The name of a point on several axes has commas.
+        let tie = sweep.axes.count > 1 ? (names + rest).joined(separator: " / ") : enumeration(names + rest)
+        return
+            "was lowest \(lowest.count > 1 ? "in a tie between" : "with") \(tie) (\(medians(lowest))), and highest with "
+            + "\(sweep.name(of: highest.point)) (\(ranking.figure.words(highest.median)))."
     }
 }

@@ -51,6 +51,11 @@ package struct SweepCharts {
     /// - Parameter row: the position of the chart among those of its figure.
     func fileName(_ stem: String, row: Int) -> String { stem + (rows.count > 1 ? "-\(row + 1)" : "") + ".svg" }
 
+    /// The position of the chart that has this point; the first if it has no chart.
+    func row(of point: [Scenario.Setting]) -> Int {
+        rows.prefix(Self.chartLimit).firstIndex(of: Array(point.dropFirst())) ?? 0
+    }
+
     /// How many combinations of the other axes have no chart.
     var omittedRows: Int { max(0, rows.count - Self.chartLimit) }
 

@@ -1,7 +1,7 @@
 import ClusterConfiguration
 import TerminalText
 
-/// A sweep as one HTML file: the answer and the axes, then for every figure its charts and tables.
+/// A sweep as one HTML file: the question, the fault, the answer and its chart, then the axes, and each figure folded.
 package struct SweepPage {
     private let sweep: Sweep
     private let charts: SweepCharts
@@ -30,9 +30,8 @@ package struct SweepPage {
         let warnings = remarks.warnings.map { text -> HTML in "<p class=\"unused\">Warning: \(text).</p>" }
         let partitions = remarks.partitions.map { text -> HTML in "<p class=\"note\">\(text)</p>" }
         let answer = SweepAnswer(sweep, of: scenario)
-        let findings = (answer.figures.prefix(1).flatMap(answer.paragraphs) + answer.doubts).map { text -> HTML in
-            "<p>\(text)</p>"
-        }
+        let lead = answer.lead
+        let findings = ((lead.map { [$0.text] } ?? []) + answer.doubts).map { text -> HTML in "<p>\(text)</p>" }
         let (changing, mainCount) = (page.charts.figures, sweep.mainFigures(of: scenario).count)
         let sections = changing.map { page.section($0, answer) }
         let others = Figure.allCases.filter { !changing.contains($0) }.map(\.title).joined(separator: "; ")
@@ -51,7 +50,6 @@ package struct SweepPage {
                         + "driver, seed and program), point, run, figures by arm."
                 ),
             ])
-        // The scenario's own title and question can name a value that the sweep has replaced.
         let title = "\(scenario.name): the effect of \(enumeration(sweep.axes.map(\.place)))"
         return HTMLReport.document(
             title: title,
@@ -59,7 +57,10 @@ package struct SweepPage {
             <header>
             <p class="eyebrow">Hearsay sweep</p>
             <h1>\(title)</h1>
+            <p class="question">\(scenario.question)</p>
+            \(page.faults(of: scenario))
             <div id="findings">\(findings)</div>
+            \(lead.map { page.leadChart($0.ranking) } ?? HTML(""))
             \(page.axes)\(warnings)
             </header>
             <main>
@@ -73,6 +74,31 @@ package struct SweepPage {
             \(evidence.html)</main>
             """
         ).text
+    }
+
+    /// Further faults are only counted. The scenario's file has all.
+    private static let faultLimit = 3
+
+    /// The question and the faults can name a value that the sweep has replaced, so it also says what the sweep varies.
+    private func faults(of scenario: Scenario) -> HTML {
+        var seen: Set<Int> = []
+        let texts = scenario.faults.filter { seen.insert($0.number).inserted }.map(\.text)
+        let rest = texts.count > Self.faultLimit ? ["\(texts.count - Self.faultLimit) more"] : []
+        let faults = texts.isEmpty ? "none" : (texts.prefix(Self.faultLimit) + rest).joined(separator: "; ")
+        return
+            "<p id=\"fault\"><b>\(texts.count > 1 ? "Faults" : "Fault"):</b> \(faults). The sweep varies \(enumeration(sweep.axes.map(\.place))).</p>"
+    }
+
+    /// The chart of the ranking's figure that has its highest level.
+    private func leadChart(_ ranking: LevelRanking) -> HTML {
+        let (curves, bars) = (charts.curves(of: ranking.figure), charts.bars(of: ranking.figure))
+        let row = charts.row(of: (ranking.highest ?? ranking.levels[0]).point)
+        let file = charts.fileName(ranking.figure.rawValue, row: row)
+        if row < bars.count, !bars[row].isFlat { return "<div id=\"lead\">\(linked(bars[row].html, to: file))</div>" }
+        guard row < curves.count, !curves[row].isFlat else { return "" }
+        let legend = Chart.legend(
+            sweep.arms, isJoined: curves[row].joinsPoints, hasLowerBounds: curves[row].hasLowerBounds)
+        return "<div id=\"lead\">\(legend)\(linked(curves[row].html, to: file))</div>"
     }
 
     /// What was varied.
@@ -120,31 +146,32 @@ package struct SweepPage {
         let all = charts.tradeOff
         if all.allSatisfy(\.isFlat) { return "" }
         return """
-            <section id="trade-off"><h2>Detection time against false removals</h2>
+            <details class="figure" id="trade-off"><summary><h2>Detection time against false removals</h2></summary>
             <p class="note">Vertical axis: \(Figure.falseEvictions.heading). Each point is one value of \(sweep.axes[0].place). Lower and further left is better.</p>
-            \(curves(all, stem: SweepCharts.tradeOffName))</section>
+            \(curves(all, stem: SweepCharts.tradeOffName))</details>
 
             """
     }
 
     private func section(_ figure: Figure, _ answer: SweepAnswer) -> HTML {
         let isAnswer = answer.figures.contains(figure)
-        // The header has the findings of the first figure.
-        let findings = answer.figures.dropFirst().filter { $0 == figure }.flatMap(answer.paragraphs).map {
-            text -> HTML in "<p>\(text)</p>"
-        }
+        let findings = isAnswer ? answer.paragraphs(of: figure).map { text -> HTML in "<p>\(text)</p>" } : []
+        let ranking: HTML =
+            isAnswer
+            ? "<div class=\"ranking\">\(table(["arm", "level", "median", "place"], answer.rankingRows(of: figure)))</div>"
+            : ""
         let bars = panels(charts.bars(of: figure).map { ($0.title, $0.isFlat ? nil : $0.html) }, stem: figure.rawValue)
         let levels = sweep.levelTables(of: figure).map { baseline, rows -> HTML in
             let table = table(sweep.axes.map(\.place) + sweep.arms.map(\.rawValue), rows)
             return """
-                <details class="folded levels"\(HTML.when(isAnswer, " open"))><summary>Mean differences from \(baseline)</summary>\(table)</details>
+                <details class="folded levels"><summary>Mean differences from \(baseline)</summary>\(table)</details>
                 """
         }
         return """
-            <section id="\(figure.rawValue)"><h2>\(figure.heading)</h2><p class="note">\(figure.definition)</p>\(findings)
+            <details class="figure" id="\(figure.rawValue)"><summary><h2>\(figure.heading)</h2></summary><p class="note">\(figure.definition)</p>\(findings)\(ranking)
             \(FigureTable.caveat(distortion(figure)))\(curves(charts.curves(of: figure), stem: figure.rawValue))\(bars)\
             <div class="panels">\(charts.heatMaps(of: figure).map { linked($0.html, to: $0.fileName) })</div>\(levels)\
-            \(FigureTable.folded(table(sweep.header, sweep.rows(of: figure)), as: "Medians and differences between arms"))</section>
+            \(FigureTable.folded(table(sweep.header, sweep.rows(of: figure)), as: "Medians and differences between arms"))</details>
 
             """
     }

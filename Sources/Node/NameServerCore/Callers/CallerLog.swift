@@ -135,6 +135,13 @@ struct CallerLog: ~Copyable {
         names.lookup(name).map { facts[$0.index].isPolled(now: now) } ?? false
     }
 
+    /// The names of such topics whose `TopicReport.key` passes the test, with or without a route.
+    func topicsInUse(now: Instant, where passes: (UInt32) -> Bool) -> [String] {
+        facts.indices.filter { facts[$0].users > 0 && facts[$0].isPolled(now: now) && passes(facts[$0].key) }.map {
+            names.text(of: AskedID(number: UInt32($0)))
+        }
+    }
+
     /// Calls `body` with the key of each such topic that had a route at its last lookup.
     func forEachInUse(now: Instant, _ body: (UInt32) -> Void) {
         for index in facts.indices where facts[index].users > 0 && facts[index].isPolled(now: now) {

@@ -13,10 +13,19 @@ extension NameServer {
         registry.masterless().map { ($0.group.name, $0.why) }
     }
 
-    /// Whether the group is drained, and has no master because that has unregistered.
+    /// Whether the group is drained, and has no master because that has unregistered, or was lost before the drain.
     package func isStoppedAsPlanned(_ name: String, at wallTime: WallTime) -> Bool {
         keyValues.drains[name] != nil && !hasMaster(name)
-            && !lostBrokers(at: wallTime).contains { $0.name == name && $0.id == 0 }
+            && !registry.events.lost.missed(at: wallTime).contains {
+                $0.replica.name == name && $0.replica.id == 0 && !$0.isDrained
+            }
+    }
+
+    /// The masters that have unregistered without a drain, and whose groups have had no master since their timeout.
+    func absentMasters(at wallTime: WallTime) -> [StoppedMasters.Entry] {
+        registry.events.stopped.overdue(at: wallTime).filter {
+            !hasMaster($0.master.name) && registry.listedClusters?.contains($0.master.cluster) != false
+        }
     }
 
     /// For each address that brokers of several groups have registered over open connections: those brokers, and whether each has
@@ -71,7 +80,7 @@ extension NameServer {
     package func troubles(at wallTime: WallTime) -> (masterless: Int, lost: Int) {
         (
             masterlessFindings(at: wallTime).count { $0.problem == .masterless },
-            registry.events.lost.missed(at: wallTime).count
+            registry.events.lost.missed(at: wallTime).count { !$0.isDrained }
         )
     }
 

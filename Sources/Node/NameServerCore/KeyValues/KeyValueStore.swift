@@ -260,6 +260,10 @@ struct KeyValueStore {
         if namespace == DrainMark.namespace {
             drains[key] = new.map(DrainMark.init(value:))
             registry.routingChanged(ofGroup: key)
+            if new != nil {
+                registry.events.stopped.forget(group: key)
+                registry.events.lost.drained(key)
+            }
         }
         // The topic's routes show its order configuration.
         if namespace == Self.orderTopicNamespace { registry.routingChanged(ofTopic: key) }

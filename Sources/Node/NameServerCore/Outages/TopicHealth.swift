@@ -206,7 +206,7 @@ extension NameServer {
                 }
             }
             var room = TopicReport.listLimit
-            if !names.isEmpty { json.member("groups", names) { encodeQueues(of: $1, room: &room, to: &$0) } }
+            if !names.isEmpty { json.member("groups", names) { encodeQueues(of: $1, room: &room, now: now, to: &$0) } }
         }
     }
 
@@ -224,11 +224,19 @@ extension NameServer {
     }
 
     /// Adds a `TopicReport.Group`, unless the group is unknown or there is no room.
-    private mutating func encodeQueues(of name: String, room: inout Int, to json: inout JSONWriter) {
+    private mutating func encodeQueues(of name: String, room: inout Int, now: Instant, to json: inout JSONWriter) {
         let group = name.withBytes { registry.knownGroup(named: $0) }
         let departed = group == nil ? registry.removals.departed.last { $0.broker == name } : nil
         guard room > 0, group != nil || departed != nil else { return }
         let queues = group.map { registry.queues(of: $0) } ?? []
+        let inUse =
+            departed.map { gone in callers.topicsInUse(now: now) { gone.byKey[$0] != nil }.first(Self.nameLimit) } ?? []
+        let listed = Set(departed?.queues.map(\.topic) ?? [])
+        let former =
+            (departed?.queues ?? [])
+            + inUse.filter { !listed.contains($0) }.compactMap { topic in
+                departed?.byKey[TopicReport.key(topic.utf8)].map { (topic: topic, settings: $0) }
+            }
         func add(_ settings: QueueSettings, to json: inout JSONWriter) {
             json.array { json in
                 json.add(settings.readQueues)
@@ -244,12 +252,13 @@ extension NameServer {
                     json.key(utf8: registry.name(of: topic))
                     add(settings, to: &json)
                 }
-                for (topic, settings) in departed?.queues ?? [] {
+                for (topic, settings) in former {
                     json.key(topic)
                     add(settings, to: &json)
                 }
             }
-            json.member("omitted", departed.map { max(0, $0.count - $0.queues.count) } ?? max(0, queues.count - room))
+            json.member("inUse", unlessEmpty: inUse)
+            json.member("omitted", departed.map { max(0, $0.count - former.count) } ?? max(0, queues.count - room))
         }
         room -= queues.count
     }

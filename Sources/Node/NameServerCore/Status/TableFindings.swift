@@ -11,6 +11,13 @@ extension NameServer {
     package func findings(now: Instant, wallTime: WallTime) -> [NodeFinding] {
         let summary = topicSummary(now: now, wallTime: wallTime)
         var found = masterlessFindings(at: wallTime) + outageFindings(summary, now: now)
+        // A group without a master, or an outage, is the more precise finding.
+        let reported = Set(found.filter { $0.problem != .actingMaster }.compactMap(\.broker))
+        found += absentMasters(at: wallTime).filter { !reported.contains($0.master.name) }.map {
+            NodeFinding(
+                .absentMaster, $0.master, [.address: $0.master.address],
+                sinceMillis: wallTime.age(of: $0.at.milliseconds))
+        }
         found += brokerFindings(summary, now: now, wallTime: wallTime) + drains(at: wallTime).map(\.finding)
         if detector.drainedCount > 0 { found += obstacles(wiped: wipedBrokers).compactMap(\.finding) }
         return found + sharedTopics + summary.missing.map(\.finding) + summary.brokenOrders.map(\.finding)
@@ -61,7 +68,7 @@ extension NameServer {
             let problem: Problem = rejectsAllUnanswered(now: now) ? .rejectedProbes : .unprobedBroker
             found.append(NodeFinding(Statement(problem, first.label, [.count: count])))
         }
-        found += registry.events.lost.missed(at: wallTime).map {
+        found += registry.events.lost.missed(at: wallTime).filter { !$0.isDrained }.map {
             NodeFinding(.lostBroker, $0.replica, sinceMillis: max(0, wallTime.milliseconds - $0.at.milliseconds))
         }
         return found

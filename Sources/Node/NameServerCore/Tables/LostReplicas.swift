@@ -7,6 +7,8 @@ struct LostReplicas {
         var at: WallTime
         /// Whether an election has given its id to another member of the group.
         var isReplaced = false
+        /// Whether it is a master whose group an operator has drained since. It is then no warning, but still counts for outages.
+        var isDrained = false
     }
 
     /// How many are remembered; with more the oldest are forgotten.
@@ -38,6 +40,12 @@ struct LostReplicas {
         case .expired, .connectionClosed: add(replica, at: event.wallTime)
         case .registered, .unregistered, .learned: forget(replica)
         default: break
+        }
+    }
+
+    mutating func drained(_ group: String) {
+        for index in entries.indices where entries[index].replica.name == group && entries[index].replica.id == 0 {
+            entries[index].isDrained = !entries[index].isReplaced
         }
     }
 

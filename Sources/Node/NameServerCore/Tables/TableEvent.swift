@@ -89,6 +89,7 @@ struct EventLog {
     private(set) var counts: [TableEvent.Kind: Int] = [:]
     /// Who left without a goodbye.
     var lost = LostReplicas()
+    var stopped = StoppedMasters()
 
     /// Numbers the event and keeps it.
     mutating func record(
@@ -113,6 +114,7 @@ struct EventLog {
             ring[Int((lastSequence - 1) % UInt64(Self.capacity))] = event
         }
         lost.take(event)
+        if kind == .learned, let broker { stopped.joined(broker) }
         return event
     }
 

@@ -1,4 +1,5 @@
 import Basics
+import NodeReport
 
 /// Why topics left the tables: the last 10,000 at least, and twice as many at most.
 struct TopicRemovals {
@@ -25,13 +26,19 @@ struct TopicRemovals {
     private var older: [String: Removal] = [:]
 
     /// A group that has left, with the address of its last broker, and some of its `count` topics.
-    typealias Departure = (
-        broker: String, address: String, queues: [(topic: String, settings: QueueSettings)], count: Int
-    )
+    struct Departure {
+        var broker: String, address: String
+        var queues: [(topic: String, settings: QueueSettings)]
+        var count: Int
+        /// By `TopicReport.key`, the queues of up to `departedKeyLimit` topics. Names would need too much memory.
+        var byKey: [UInt32: QueueSettings]
+    }
 
     /// The last groups that have left, for the console and the outages of views.
     private(set) var departed: [Departure] = []
     static let departedTopicLimit = 200
+    /// With 64 groups, they take about 40 MB at most.
+    static let departedKeyLimit = 20_000
 
     mutating func record(_ departure: Departure) {
         departed.removeAll { $0.broker == departure.broker }
@@ -58,7 +65,16 @@ struct TopicRemovals {
         let queues = tables.groups[group].topics.prefix(Self.departedTopicLimit).compactMap { topic in
             tables.topics.entry(of: group, in: topic).map { (tables.names.topics.text(of: topic), $0.settings) }
         }
-        record((tables.names.groups.text(of: group), lastAddress, queues, tables.groups[group].topicCount))
+        var byKey = [UInt32: QueueSettings](
+            minimumCapacity: min(tables.groups[group].topicCount, Self.departedKeyLimit))
+        for topic in tables.groups[group].topics.prefix(Self.departedKeyLimit) {
+            guard let entry = tables.topics.entry(of: group, in: topic) else { continue }
+            byKey[TopicReport.key(tables.names.topics.bytes(of: topic))] = entry.settings
+        }
+        record(
+            Departure(
+                broker: tables.names.groups.text(of: group), address: lastAddress, queues: queues,
+                count: tables.groups[group].topicCount, byKey: byKey))
         var room = Self.limit
         for topic in tables.groups[group].topics where room > 0 && tables.topics[topic].entries.count == 1 {
             guard tables.topics[topic].entries[0].group == group else { continue }

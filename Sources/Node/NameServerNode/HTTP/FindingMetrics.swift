@@ -35,8 +35,9 @@ extension HTTPShell {
             "Topics that applications ask this node for, and that have no working master although no operator ordered that. A topic also counts for each address view in use that omits all its working masters."
         )
         text.single(
-            "hearsay_lost_brokers", .gauge, count(.lostBroker),
-            "Brokers that disappeared without unregistering in the last hour and have not returned.")
+            "hearsay_lost_brokers", .gauge, count(.lostBroker) + count(.absentMaster),
+            "Brokers that disappeared without unregistering in the last hour and have not returned, and masters that have stayed away since they unregistered without a drain."
+        )
         text.single("hearsay_drained_brokers", .gauge, count(.drained), "Broker groups that are marked as drained.")
         text.single("hearsay_wiped_brokers", .gauge, count(.wiped), "Broker groups whose write permission is wiped.")
     }
@@ -46,8 +47,9 @@ extension HTTPShell {
             "hearsay_broker_problem", .gauge,
             "1 for a broker with a problem: masterless, lost, excluded, silentPort, contested, or cut (only peers receive its heartbeats). At most 10 brokers per problem."
         )
+        let sameLabel: [Problem: Problem] = [.contestedSlave: .contested, .absentMaster: .lostBroker]
         for problem in [Problem.masterless, .lostBroker, .excludedBroker, .silentPort, .contested, .noHeartbeats] {
-            let brokers = findings.filter { ($0.problem == .contestedSlave ? .contested : $0.problem) == problem }
+            let brokers = findings.filter { (sameLabel[$0.problem] ?? $0.problem) == problem }
                 .map { ($0.broker ?? "", $0.id ?? 0, $0.cluster ?? "") }
             var shown: [(String, Int64)] = []
             for (name, id, cluster) in brokers.sorted(by: <) where shown.count < namedBrokerLimit {

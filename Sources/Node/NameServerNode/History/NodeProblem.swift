@@ -52,6 +52,8 @@ enum NodeProblem {
         case .topicOutage where name.isEmpty:
             if tables.content != .empty { return ended("this node has a broker now") }
             return closed("clients no longer ask this node, which still has no broker")
+        case .topicOutage where tables.isDrainForced(name):
+            return closed("\(name) is drained with --force, which ends the alarm. Sends to its topics still fail")
         case .topicOutage:
             if tables.serves(name, id: 0) { return ended("no topic in use fails because of \(name) any more") }
             return closed("no topic in use depends on \(name) any more, and its master has not returned")
@@ -74,7 +76,7 @@ enum NodeProblem {
         case .silentPort:
             if tables.serves(name, id: id) { return ended("the port of \(name):\(id) answers again") }
             return closed("\(name):\(id) has left the routes, and its port has not answered again")
-        case .lostBroker:
+        case .lostBroker, .absentMaster:
             if tables.serves(name, id: id) { return ended("\(name):\(id) has returned") }
             return closed("\(name):\(id) has not returned, and is no longer reported as lost")
         case .addressClash: return ended("the outer addresses of view \(subject) no longer clash")

@@ -14,7 +14,7 @@ struct ExplainCommand: ParsableCommand {
             For each node, shows the broker's last heartbeat, the peer that protects it or from which it was learned, or when \
             and why it was removed. Apache's NameServers report only whether they list the broker.
 
-            Exits with 0 if every node serves the broker. Exits with 1 if a node does not serve it or does not answer. Exits \
+            Exits with 0 if every node serves the broker. Exits with 1 if a node does not serve it, has excluded it from some routes, or does not answer. Exits \
             with 2 for wrong usage, or if no node serves it. With --topic: 0 if every node has a writable queue, 1 if a node \
             has none, and 2 if no node can explain the topic. Views and zones without a writable queue are listed, and do \
             not change the exit status.
@@ -37,7 +37,8 @@ struct ExplainCommand: ParsableCommand {
         if topic { return try explainTopic() }
         let target = try ClusterTarget(nodes, timeout: timeout)
         let explanation = try SurveyRun(target).result { client, finish in
-            NodeReader(client).read([RemotingCommand(inspectingRouteOf: BrokerExplanation.ownTopic(broker))]) {
+            let lookup = RemotingCommand(inspectingRouteOf: BrokerExplanation.ownTopic(broker))
+            NodeReader(client).read([lookup, BrokerExplanation.listingRequest(broker)]) {
                 finish(BrokerExplanation(broker, $0))
             }
         }

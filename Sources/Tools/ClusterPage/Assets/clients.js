@@ -2,8 +2,9 @@
 
 import { short, t } from "./language.js";
 import * as live from "./live.js";
+import { pager } from "./pager.js";
 import { patch } from "./patch.js";
-import { cut, summary, warnings } from "./requests.js";
+import { warnings } from "./requests.js";
 import { linkTo, place } from "./views.js";
 import { find, make, table } from "./words.js";
 
@@ -31,9 +32,10 @@ export const clientTable = (clients, hasTopics) => table(
 live.add({
   status: find("client-count"),
   content: [list],
-  requests: () => place.shown === "clients" ? [["client-list", { search: place.search?.trim() ?? "" }]] : undefined,
-  show: ({ clients, count, notes }) => {
-    patch(list, [...warnings(notes), ...count ? [clientTable(clients, true)] : []]);
-    return summary(t("count.clients", { count }), cut(clients.length, count));
+  requests: () => place.shown === "clients" ? [["client-list", { search: place.search?.trim() ?? "", page: place.page ?? 1 }]] : undefined,
+  show: (result) => {
+    const { clients, count, notes } = result;
+    patch(list, [...warnings(notes), ...pager(result), ...count ? [clientTable(clients, true)] : []]);
+    return t("count.clients", { count });
   },
 });

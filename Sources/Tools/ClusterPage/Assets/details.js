@@ -1,12 +1,17 @@
 // The broker dialog: why each node has a broker in its routes or not, and the broker's topics.
 
+import { problem } from "./kinds.js";
 import { hasText, language, listed, short, t } from "./language.js";
 import * as live from "./live.js";
 import { patch } from "./patch.js";
 import { cut, summary } from "./requests.js";
+import { event } from "./sentences.js";
 import { permission } from "./topics.js";
 import { behind, go, linkTo, place } from "./views.js";
 import { find, make, say, table } from "./words.js";
+
+/// The topics in use that are named above a lost broker's details. The table below begins with all of them.
+const inUseLimit = 10;
 
 const dialog = find("why");
 const replicaList = find("why-replicas");
@@ -29,19 +34,31 @@ export const follow = () => {
   else if (!dialog.open) dialog.showModal();
 };
 
-/// The server's sentence is English. In another language a translated summary stands above it.
+const exception = ({ topics: names, count, isLastBroker }) => t(isLastBroker ? "broker.lastOf" : "broker.stillListed",
+  { topics: listed([...names, ...count > names.length ? [t("broker.moreTopics", { count: count - names.length })] : []]) });
+
+/// The server's sentence is English. Another language has the same facts in its own words, and that sentence folded.
 const reason = (opinion, replica) => {
-  const sentence = make("p", { lang: "en", class: language === "en" ? false : "hint" }, opinion.why);
+  const sentence = make("p", { lang: "en" }, opinion.why);
   if (language === "en" || !hasText(`source.${opinion.source}`)) return sentence;
+  const { departure, refusal, obstacle, stillListed, claimants } = opinion;
   const isDisplaced = opinion.address && opinion.address !== replica.address;
-  const age = opinion.ageMillis !== undefined && t("cell.age", { time: short(opinion.ageMillis) });
-  return [make("p", {}, summary(t(isDisplaced ? "source.displaced" : `source.${opinion.source}`, opinion), age)), sentence];
+  const removal = departure && event({ ...departure, headline: departure.text, subject: `${replica.name}:${replica.id}`, nodes: [], count: 1 });
+  return [
+    make("p", {}, summary(
+      stillListed && exception(stillListed), t(isDisplaced ? "source.displaced" : `source.${opinion.source}`, opinion),
+      opinion.mayHang && t("broker.mayHang"), removal && !removal.lang && removal.headline,
+      refusal && problem({ parameters: refusal }).headline, claimants && t("broker.claimants", { addresses: listed(claimants) }),
+      hasText(`obstacle.${obstacle}`) && t(`obstacle.${obstacle}`, { broker: replica.name }),
+      opinion.ageMillis !== undefined && t("cell.age", { time: short(opinion.ageMillis) }))),
+    make("details", {}, make("summary", { class: "hint" }, t("broker.original")), sentence),
+  ];
 };
 
 const replicaParts = (replica) => {
   const role = replica.id === 0 ? t("role.master") : `${t("role.slave")} ${replica.id}`;
   const opinions = table([[t("column.node"), "whole"], [t("column.routed"), "whole"], t("column.reason")], replica.nodes.map((one) => {
-    const answer = one.serves === undefined ? "unknown" : one.serves ? "yes" : "no";
+    const answer = one.serves === undefined ? "unknown" : one.stillListed ? "partly" : one.serves ? "yes" : "no";
     return [one.node, make("span", { class: `serves ${answer}` }, t(`routed.${answer}`)), reason(one, replica)];
   }));
   opinions.tBodies[0].rows[replica.nodes.findIndex((one) => one.node === place.node)]?.classList.add("chosen");
@@ -77,9 +94,12 @@ live.add({
 
 const topics = live.add({
   status: find("broker-topic-count"),
-  content: [topicList],
+  content: [topicList, find("why-in-use")],
   requests: () => source && [["broker-topics", { ...source, search: place.brokerSearch?.trim() ?? "" }]],
-  show: ({ node, topics: found, count, unchecked }) => {
+  show: ({ node, topics: found, count, unchecked, inUse }) => {
+    patch(find("why-in-use"), !inUse.length ? [] : [make("p", { class: "inline" }, make("span", { class: "bad" }, t("broker.inUse")),
+      ...inUse.slice(0, inUseLimit).map((name) => linkTo("topic", name)),
+      ...inUse.length > inUseLimit ? [make("span", { class: "hint" }, t("list.more", { count: inUse.length - inUseLimit }))] : [])]);
     // The permission of a broker that is in no route would read as if it took sends.
     const permitted = (cell) => source.routed ? [cell] : [];
     const columns = [t("column.topic"), [t("column.read"), "number"], [t("column.write"), "number"], ...permitted([t("column.permission"), "whole"])];

@@ -1,6 +1,8 @@
 // Brokers × nodes. Only the rows that can be seen have elements, so that ten thousand brokers cost what forty cost.
 
 import { hasText, listed, number, short, t } from "./language.js";
+import { pager } from "./pager.js";
+import { patch } from "./patch.js";
 import { roleOf } from "./picture-model.js";
 import { decode, go, place } from "./views.js";
 import { clock, find, keep, make, mark, say } from "./words.js";
@@ -9,6 +11,8 @@ import { clock, find, keep, make, mark, say } from "./words.js";
 const shortestRow = 34;
 let rowHeight = shortestRow;
 const spare = 6;
+/// The table scrolls through all rows. Its pages are places in it, which the URL can keep.
+const pageSize = 200;
 /// The columns between the name and the nodes.
 const facts = ["cluster", "role", "address", "topics"];
 /// How long a broker that no node lists any more is still shown. The server keeps the row of a lost broker while it is a problem.
@@ -186,8 +190,32 @@ export const follow = () => {
   const before = filters;
   filters = JSON.stringify([place.search, place.cluster, place.problems, place.groups]);
   if (filters !== before) box.scrollTop = 0;
+  isPageDue = true;
   arrange();
 };
+
+/// Whether the table has still to scroll to the page of the URL. It waits for its rows.
+let isPageDue = false;
+
+/// The page of the first visible row, or the last page at the end of the table.
+const visiblePage = () => {
+  const isAtEnd = box.scrollTop > 0 && box.scrollTop + box.clientHeight >= box.scrollHeight - 1;
+  return Math.floor((isAtEnd ? shown.length - 1 : (box.scrollTop + 1) / rowHeight) / pageSize) + 1;
+};
+
+const drawPager = () => {
+  const page = Math.min(Math.max(1, Math.floor(place.page) || 1), Math.ceil(shown.length / pageSize));
+  if (isFull && isPageDue && shown.length) {
+    isPageDue = false;
+    if (visiblePage() !== page) box.scrollTop = (page - 1) * pageSize * rowHeight;
+  }
+  patch(find("broker-pager"), isFull ? pager({ page, pageSize, count: shown.length }) : []);
+};
+
+box.addEventListener("scroll", () => {
+  const page = visiblePage();
+  if (isFull && !isPageDue && page !== Number(place.page ?? 1)) go({ ...place, page: page > 1 ? page : undefined }, true);
+}, { passive: true });
 
 /// The names with ids that have rows for several addresses.
 let twins = new Set();
@@ -306,6 +334,7 @@ export const draw = () => {
   }
   if (hadFocus) focusActive(false);
   drawStrip(now);
+  drawPager();
 };
 
 /// The text of a broker's badge. It names the nodes for which it holds, unless it holds for all that respond.

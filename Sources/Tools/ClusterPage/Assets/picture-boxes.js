@@ -47,7 +47,21 @@ const roles = ({ replicas }) => {
   return [...masters, ...count ? [t("picture.slaves", { count })] : []].join(" + ");
 };
 
-export const groupBox = ({ groups, cluster, notes, isRest }, { nodes, hasClusters }, place, attributes) => {
+const partsOf = (name) => name.match(/\p{L}+|\d+|./gsu) ?? [];
+
+/// A name without the parts that all names of its shape share: `…rack01…` of `prod-eu-rack01-primary` beside `prod-eu-rack02-primary`.
+/// The word before a number stays.
+const distinct = (name, names) => {
+  const own = partsOf(name);
+  const alike = names.filter((other) => other !== name).map(partsOf)
+    .filter((parts) => parts.length === own.length && parts.filter((part, index) => part === own[index]).length > own.length / 2);
+  if (!alike.length) return name;
+  const differs = own.map((part, index) => alike.some((parts) => parts[index] !== part));
+  const isKept = (index) => differs[index] || (differs[index + 1] && /\d/.test(own[index + 1]) && /\p{L}/u.test(own[index]));
+  return own.map((part, index) => isKept(index) ? part : "…").join("").replace(/…+/g, "…");
+};
+
+export const groupBox = ({ groups, cluster, notes, isRest }, { nodes, hasClusters, groupNames }, place, attributes) => {
   const count = groups.length;
   const title = isRest ? t("picture.moreGroups", { count }) : count > 1 ? t("picture.groups", { count }) : groups[0].name;
   const brokers = groups.reduce((sum, { replicas }) => sum + replicas.length, 0);
@@ -56,7 +70,7 @@ export const groupBox = ({ groups, cluster, notes, isRest }, { nodes, hasCluster
   const names = count > 1 && count <= 5 && [hasClusters && cluster, groups.map(({ name }) => name).join(t("list.comma"))].filter(Boolean).join(" · ");
   const unusual = isRest && groups.filter((group) => group.notes.length).length;
   return box(place, [
-    { forms: [title] },
+    { forms: [title, ...count === 1 && !isRest ? [distinct(title, groupNames), title] : []] },
     ...facts.length ? [{ forms: [names, facts.join(" · "), facts[0]].filter(Boolean) }] : [],
     ...unusual ? [{ forms: [`▲ ${t("picture.unusual", { count: unusual })}`], look: "unusual" }] : [],
     ...count > 1 && groups.every(({ isOnTime }) => isOnTime) ? [{ forms: [`✓ ${t("picture.onTime")}`] }] : [],

@@ -130,6 +130,7 @@ export const model = (nodes, rows, isCut) => {
   addCovers(gossip, brokers);
   return {
     nodes, gossip, isFolded, boxes: isFolded ? fold(groups) : groups.map((group) => boxOf(group.key, [group])),
+    groupNames: groups.map(({ name }) => name),
     hasClusters: groups.some(({ cluster }) => cluster !== groups[0].cluster),
   };
 };

@@ -3,8 +3,9 @@
 import { clientTable } from "./clients.js";
 import { hasText, language, listed, number, short, t } from "./language.js";
 import * as live from "./live.js";
+import { pager } from "./pager.js";
 import { patch } from "./patch.js";
-import { cut, summary } from "./requests.js";
+import { summary } from "./requests.js";
 import { hrefOf, linkTo, place } from "./views.js";
 import { find, keep, make, mark, say, table } from "./words.js";
 
@@ -69,14 +70,14 @@ const topicTable = ({ rows, hasAllClients, knownForMillis }) => table(
 live.add({
   status: find("topic-count"),
   content: [list],
-  requests: () => place.shown === "topics" ? [["topics", { search: place.search?.trim() ?? "", ...place.system ? {} : { system: "hidden" } }]] : undefined,
+  requests: () => place.shown === "topics" ? [["topics", { search: place.search?.trim() ?? "", page: place.page ?? 1, ...place.system ? {} : { system: "hidden" } }]] : undefined,
   show: (result) => {
-    const { node, count, hidden, rows } = result;
+    const { node, count, hidden } = result;
     patch(list, [
       ...partial(result.notes, !result.hasAllRoutes && t("topics.partialRoutes", { node }), !result.hasAllClients && t("topics.partialClients")),
-      ...count ? [markChosen(topicTable(result))] : [],
+      ...pager(result), ...count ? [markChosen(topicTable(result))] : [],
     ]);
-    return summary(t("topics.summary", { count, node }), cut(rows.length, count), hidden && t("topics.hidden", { count: hidden }));
+    return summary(t("topics.summary", { count, node }), hidden && t("topics.hidden", { count: hidden }));
   },
 });
 

@@ -13,12 +13,15 @@ const show = (look, sign, text) => {
 const looks = { critical: ["bad", "✕"], warning: ["warn", "▲"] };
 
 /// Shows the server's verdict, which is that of `hearsay status`. `translate` gives a headline in the reader's language.
-export const take = ({ verdict: { level, cause, causeCount }, nodes, brokers }, translate) => {
+export const take = ({ verdict: { level, cause, causeCount, reason }, nodes, brokers, topicsInUse: [count, , open] = [] }, translate) => {
+  const service = [count && t("verdict.topics", { count, open }), reason && translate(reason).split(/: |：/)[0]];
+  const tell = (look, sign, text) => show(look, sign, [text, ...service].filter(Boolean).join(t("list.semicolon")));
   const first = cause && translate(cause);
-  if (first) return show(...looks[level], causeCount > 1 ? t("verdict.more", { first, count: causeCount - 1 }) : first);
-  if (!brokers) return show("wait", "○", t("verdict.noBrokers", { count: nodes.length }));
+  if (first) return tell(...looks[level], causeCount > 1 ? t("verdict.more", { first, count: causeCount - 1 }) : first);
+  if (!brokers) return tell("wait", "○", t("verdict.noBrokers", { count: nodes.length }));
   const values = { node: nodes[0].name, count: nodes.length, brokers: t("count.brokers", { count: brokers }) };
-  show("good", "✓", t(nodes.length === 1 ? "verdict.single" : "verdict.agree", values));
+  // Planned work raises no alarm, but sends fail all the same.
+  tell(...open < count ? ["wait", "●"] : ["good", "✓"], t(nodes.length === 1 ? "verdict.single" : "verdict.agree", values));
 };
 
 /// Shows how many of the topics that clients ask for work.

@@ -10,7 +10,7 @@ const names = links.map((link) => link.hash.slice(1));
 const fields = [...document.querySelectorAll("[data-key]")];
 
 const dialogKeys = ["broker", "address", "node", "brokerSearch"];
-const keys = ["topic", "view", "search", "system", "cluster", "problems", "groups", "span", ...dialogKeys];
+const keys = ["topic", "view", "search", "system", "cluster", "problems", "groups", "span", "page", ...dialogKeys];
 
 /// What the URL names: the `shown` view, and the parameters that are not empty.
 export let place = {};
@@ -39,9 +39,9 @@ const fragment = (target) => "#" + [
 /// The present place without its dialog.
 export const behind = () => Object.fromEntries(Object.entries(place).filter(([key]) => !dialogKeys.includes(key)));
 
-/// The fragment of a broker's dialog above the present view, or of a topic's route. The table of topics keeps its filters.
+/// The fragment of a broker's dialog above the present view, of another page, or of a topic's route. The table of topics keeps its filters.
 export const hrefOf = (kind, name) =>
-  fragment({ ...kind === "broker" || place.shown === "topics" ? behind() : { shown: "topics" }, [kind]: name });
+  fragment({ ...kind !== "topic" || place.shown === "topics" ? behind() : { shown: "topics" }, [kind]: name });
 
 /// A link to the broker or topic with this name.
 export const linkTo = (kind, name) => make("a", { href: hrefOf(kind, name) }, name);
@@ -84,7 +84,10 @@ export const go = (target, replaces = false) => {
 
 const takeField = ({ target: field }) => {
   const value = field.type === "checkbox" ? field.checked ? "1" : "" : field.value === defaultOf(field) ? "" : field.value;
-  if (!isFollowing && isShown(field) && value !== (place[field.dataset.key] ?? "")) go({ ...place, [field.dataset.key]: value }, true);
+  const { key } = field.dataset;
+  // Another filter gives another list.
+  const page = dialogKeys.includes(key) || key === "view" ? place.page : undefined;
+  if (!isFollowing && isShown(field) && value !== (place[key] ?? "")) go({ ...place, page, [key]: value }, true);
 };
 
 /// Calls back now, and whenever `place` has changed.

@@ -58,7 +58,8 @@ struct BrokerDiagnosis: Sendable {
 
     /// The `vacancy` in words.
     func statement(ofVacancy problem: Problem) -> Statement {
-        Statement(problem, key.name, [.topics: failure?.statement.values[.topics]])
+        Statement(
+            problem, key.name, [.topics: failure?.statement.values[.topics], .hung: failure?.statement.values[.hung]])
     }
 
     /// The nodes whose link has this state, sorted.
@@ -81,6 +82,9 @@ struct BrokerDiagnosis: Sendable {
         if known.contains(where: { $0.kind == .excluded }) {
             var excluded = failure(.excludedBroker, entry)
             excluded?.statement.values[.topics] = orderedTopics(rule.readings)
+            if known.contains(where: { $0.entry?.aside == "processHung" }) {
+                excluded?.statement.values[.hung] = "true"
+            }
             return excluded
         }
         return entry.isLate ? failure(.silentBroker, entry) : nil

@@ -89,7 +89,8 @@ extension NodeReading {
             let key = ReplicaKey(name: lost.name, id: lost.id)
             // A learned broker had no connection that could close.
             let hasClosed = lost.silenceMillis == nil && events[key]?.last?.kind != .learnedDropped
-            var removal = Sighting(node: name, kind: hasClosed ? .dropped : .expired, cluster: lost.cluster)
+            let kind: Kind = lost.isDrained == true ? .unregistered : hasClosed ? .dropped : .expired
+            var removal = Sighting(node: name, kind: kind, cluster: lost.cluster)
             (removal.address, removal.age, removal.isReplaced) = (lost.address, lost.duration, lost.isReplaced == true)
             addRemoval(key, removal)
         }

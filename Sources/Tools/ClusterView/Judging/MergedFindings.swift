@@ -56,6 +56,13 @@ extension ClusterJudgement {
         return alike.flatMap { reports in
             var (finding, nodes) = (reports.map(\.finding).merged, reports.map(\.node))
             if finding.problem == .orderedTopic { return brokenOrders(finding, reports) }
+            if finding.problem == .absentMaster, let group = finding.broker {
+                // A node may have missed the master's return, or the drain.
+                if readings.contains(where: { $0.masters[group] != nil || $0.status?.drain(of: group) != nil }) {
+                    return []
+                }
+                finding.head.values[.argument] = commandArgument(group)
+            }
             if nodes.count < answering, finding.noun == nil { finding.head.values[.nodes] = nodes.listed }
             if [.drained, .autoDrained, .wiped, .viewOutage, .missingTopic].contains(finding.problem) {
                 finding.head.values[.argument] = commandArgument(finding.subject)

@@ -7,6 +7,10 @@ import ProblemCatalogue
 package struct TopicsInUse: Sendable {
     package let count: Int
     package let healthy: Int
+    /// Those that have a working writable queue, at every node that their clients ask.
+    package let takingSends: Int
+    /// The kinds of notice that can explain why the others take none, the most likely first.
+    let reasons: [Problem]
     /// `TopicReport.key` of those that are not healthy. A finding about hundreds of topics names only some.
     private let unhealthy: Set<UInt32>
 
@@ -24,6 +28,13 @@ package struct TopicsInUse: Sendable {
         unhealthy = inUse.intersection(split + deleted).union(named).union(reports.flatMap { $0.closed ?? [] })
         count = reports.map(\.inUseCount).reduce(unhealthy.union(inUse).count, max)
         healthy = max(0, count - unhealthy.count - broken.map(\.unnamedMembers).reduce(0, +))
+
+        let outages = broken.filter { $0.level == .critical && [.topicOutage, .viewOutage].contains($0.kind) }
+        let closed = reports.flatMap { $0.closed ?? [] }
+        let failing = inUse.intersection(deleted).union(closed)
+            .union((outages.flatMap { $0.members ?? [] } + missing).map { TopicReport.key($0.utf8) })
+        takingSends = max(0, count - failing.count - outages.map(\.unnamedMembers).reduce(0, +))
+        reasons = (closed.isEmpty ? [] : [.drained, .wiped]) + (missing.isEmpty ? [] : [.missingTopic])
     }
 
     package func isUnhealthy(_ topic: String) -> Bool {

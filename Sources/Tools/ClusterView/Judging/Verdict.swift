@@ -9,6 +9,10 @@ package struct Verdict: Sendable {
     package private(set) var causes: [String]
     /// That of the worst line; nil if there is none.
     package let level: Problem.Level?
+    /// Nil if no node reports them.
+    package let topics: TopicsInUse?
+    /// The headline of the notice that explains why topics take no sends; nil if all do, or if there is a cause.
+    package let reason: String?
     private let isBlind: Bool
     /// The sentence for a cluster without a cause.
     private let summary: String
@@ -23,6 +27,11 @@ package struct Verdict: Sendable {
         causes += model.unknownNodes.map { "the state of \($0) is unknown" }
         isBlind = model.nodes.allSatisfy { !$0.reading.isUp }
         level = isBlind ? .critical : (lines.map(\.0) + causes.map { _ in .warning }).max()
+        topics = model.topicsInUse
+        let kinds = causes.isEmpty ? topics?.reasons ?? [] : []
+        // An unforced drain leaves every topic a writable broker.
+        let notes = attribution.lines.filter { $0.statement?.values[.unforced] == nil }
+        reason = kinds.lazy.compactMap { kind in notes.first { $0.kind == kind.rawValue } }.first?.headline
 
         let state = model.nodes.count == 1 ? "1 node is up" : "\(model.nodes.count) nodes are up and agree"
         let rest = model.unaskedCount == 0 ? "" : " (\(counted(model.unaskedCount, "peer")) not asked)"
@@ -30,8 +39,21 @@ package struct Verdict: Sendable {
         summary = "OK: \(state)\(rest); \(counted(model.brokers.count, "broker"))\(notices)"
     }
 
-    /// The verdict in at most `width` columns. The count of further problems is never cut off.
+    /// The whole verdict. Only its first part is shortened to `width` columns.
     package func sentence(within width: Int = .max) -> String {
+        ([opening(within: width)] + service).joined(separator: "; ")
+    }
+
+    /// Whether clients are served, as clauses; none without a topic in use.
+    var service: [String] {
+        guard let topics, topics.count > 0 else { return [] }
+        let count =
+            "\(topics.takingSends) of \(counted(topics.count, "topic")) in use \(topics.count == 1 ? "takes" : "take") sends"
+        return [count] + (reason.map { [String($0.split(separator: ": ")[0])] } ?? [])
+    }
+
+    /// The first part, in at most `width` columns. The count of further problems is never cut off.
+    func opening(within width: Int) -> String {
         if isBlind { return "NOT OK: no node answers" }
         guard var cause = causes.first else { return summary }
         let more = causes.count > 1 ? " (and \(causes.count - 1) more)" : ""

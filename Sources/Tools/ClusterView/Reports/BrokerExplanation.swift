@@ -42,6 +42,12 @@ package struct BrokerExplanation: Sendable, Encodable {
         package var readOnly: String?
         /// The `SendObstacle` of its group; nil if that takes sends, or the node gives no reason.
         package var obstacle: String?
+        /// The routes that list it although it is excluded; nil if there are none.
+        package var stillListed: ExcludedListing?
+        /// Whether it is excluded although its host accepts connections; nil if not.
+        package var mayHang: Bool?
+        /// The event with which it left the node, and the node's refusal of it, for pages in other languages.
+        package var departure: NodeEvent?, refusal: Statement?
         /// All of it in words.
         package var why: String
     }
@@ -72,7 +78,15 @@ package struct BrokerExplanation: Sendable, Encodable {
     /// It covers the nodes that serve the replicas. A broker that none serves counts as a wrong name.
     package var conclusion: Conclusion {
         let opinions = replicas.flatMap(\.nodes)
-        return Conclusion(.report, covered: opinions.count { $0.serves == true }, of: opinions.count)
+        return Conclusion(
+            .report, covered: opinions.count { $0.serves == true }, of: opinions.count,
+            hasFault: opinions.contains { $0.stillListed != nil })
+    }
+
+    /// The request for a status that also has the routes which still list the broker.
+    package static func listingRequest(_ broker: String, sinceEvent: Int64 = 0) -> RemotingCommand {
+        RemotingCommand(
+            request: RequestCode.getNodeStatus, fields: ["listingsOf": ownTopic(broker), "sinceEvent": "\(sinceEvent)"])
     }
 
     /// Explains all replicas of a group, or one.
@@ -179,6 +193,7 @@ package struct BrokerExplanation: Sendable, Encodable {
         case .unknown: opinion.why = "it does not answer: \(node.error ?? "")"
         case .missing:
             opinion.source = "missing"
+            opinion.departure = node.lastEvent(of: key, at: address, Self.departures)?.0
             opinion.why =
                 (departure(of: key, from: address, at: node) ?? absence(at: node)) + (peers.isEmpty ? "" : "; \(peers)")
         case .listed:
@@ -205,6 +220,8 @@ package struct BrokerExplanation: Sendable, Encodable {
             opinion.source = "aside"
             (opinion.ageMillis, opinion.timeoutMillis) = (age, timeout)
             opinion.why = aside(told?.absence, age, timeout)
+            let entry = node.status?.brokers.first { $0.name == key.name && $0.id == key.id }
+            if entry?.aside == "processHung" { opinion.mayHang = true }
         case .learned(let age, let origin, let isProvisional):
             opinion.source = "learned"
             (opinion.ageMillis, opinion.origin) = (age, origin)
@@ -217,7 +234,12 @@ package struct BrokerExplanation: Sendable, Encodable {
                 "learned from \(origin ?? "a peer")\(time ?? ""); not registered here"
                 + (isProvisional ? "; provisional until it registers here or a peer receives another heartbeat" : "")
         }
-        if let refusal = node.refusal(of: key, at: address)?.statement.sentence {
+        if replica != nil, let listing = node.status?.listings?.first(where: { $0.id == key.id }) {
+            (opinion.serves, opinion.stillListed) = (true, listing)
+            opinion.why = "\(exception(listing)); otherwise \(opinion.why)"
+        }
+        opinion.refusal = node.refusal(of: key, at: address)?.statement
+        if let refusal = opinion.refusal?.sentence {
             opinion.why = replica == nil ? refusal : "\(opinion.why); \(refusal)"
         }
         let (obstacle, drain) = (node.obstacle(of: key.name), node.status?.drain(of: key.name))
@@ -260,6 +282,14 @@ package struct BrokerExplanation: Sendable, Encodable {
         return clauses.joined(separator: "; ")
     }
 
+    private static func exception(_ listing: ExcludedListing) -> String {
+        let more = listing.count - listing.topics.count
+        let names = enumeration(listing.topics + (more > 0 ? ["\(more) more"] : []))
+        let reason =
+            listing.isLastBroker ? ", which \(listing.count == 1 ? "has" : "have") no other working broker" : ""
+        return "still in the routes of \(names)\(reason)"
+    }
+
     private static func aside(_ absence: GossipReport.Absence?, _ age: Int64, _ timeout: Int64) -> String {
         let since = absence?.asideMillis.map { " \(DurationText.short($0)) ago" } ?? ""
         let account = absence.map { ": \($0.account)" } ?? ""
@@ -280,8 +310,10 @@ package struct BrokerExplanation: Sendable, Encodable {
         return text
     }
 
+    private static let departures = ReplicaWords.departures.union([.learnedDropped])
+
     private static func departure(of key: ReplicaKey, from address: String?, at node: NodeReading) -> String? {
-        node.lastEvent(of: key, at: address, ReplicaWords.departures.union([.learnedDropped])).map { event, ago in
+        node.lastEvent(of: key, at: address, departures).map { event, ago in
             let verb = [.refused, .conflict].contains(event.kind) ? "refused" : "removed"
             return "\(verb) \(DurationText.short(ago)) ago: \(event.text)"
         }
@@ -321,6 +353,7 @@ extension BrokerExplanation {
                 let other = opinion.address.map { $0 != replica.address ? " (at \($0))" : "" } ?? ""
                 let serves =
                     switch opinion.serves {
+                    case true? where opinion.stillListed != nil: palette.paint("partly", .yellow)
                     case true?: palette.paint("yes", .green)
                     case false?: palette.paint("no", .red)
                     case nil: "?"

@@ -41,7 +41,7 @@ package struct TopicTable: Encodable, Sendable {
         }
     }
 
-    /// The console's order, in which a limit cuts off the idle topics that work.
+    /// The console's order, in which the idle topics that work come last.
     package struct Ranking: Sendable {
         /// The groups of the table, from top to bottom.
         enum Place: Int, CaseIterable {
@@ -141,7 +141,7 @@ package struct TopicTable: Encodable, Sendable {
     package let node: String
     /// Sorted by the `Ranking`, if any, and by name. Topics that only other nodes have, or that clients ask for in vain, are included.
     package private(set) var topics: [Row]
-    /// How many topics match, including those beyond the limit.
+    /// How many topics match, including those of other pages.
     package let count: Int
     /// How many more would match with the system topics.
     package let hidden: Int
@@ -159,21 +159,24 @@ package struct TopicTable: Encodable, Sendable {
 
     private enum CodingKeys: CodingKey { case node, topics, hidden, hasAllClients, hasAllRoutes, knownForMillis, notes }
 
-    package init(_ search: Search, in source: Source, ranking: Ranking? = nil, limit: Int = .max) {
-        var (places, count, hidden) = (Ranking.Place.allCases.map { _ in [Row]() }, 0, 0)
-        for entry in source.index.entries where search.text.matches(entry.name) {
-            guard search.includesSystem || !source.system.contains(entry.name) else {
+    /// - Parameter rows: chooses the positions to keep, from the number of topics that match.
+    package init(_ search: Search, in source: Source, ranking: Ranking? = nil, rows: (Int) -> Range<Int> = { 0..<$0 }) {
+        var (places, hidden) = (Ranking.Place.allCases.map { _ in [Int]() }, 0)
+        let entries = source.index.entries
+        for index in entries.indices where search.text.matches(entries[index].name) {
+            if search.includesSystem || !source.system.contains(entries[index].name) {
+                places[(ranking?.place(of: entries[index]) ?? .idle).rawValue].append(index)
+            } else {
                 hidden += 1
-                continue
             }
-            count += 1
-            let place = ranking?.place(of: entry) ?? .idle
-            guard places[place.rawValue].count < limit else { continue }
-            var row = source.row(entry)
-            row.isUnhealthy = place == .unhealthy
-            places[place.rawValue].append(row)
         }
-        topics = Array(places.joined().prefix(limit))
+        let order = Array(places.joined())
+        let (count, unhealthy) = (order.count, places[Ranking.Place.unhealthy.rawValue].count)
+        topics = rows(count).map { position in
+            var row = source.row(entries[order[position]])
+            row.isUnhealthy = position < unhealthy
+            return row
+        }
         (self.count, self.hidden) = (count, hidden)
         (self.source, node) = (source, source.node)
         (hasAllClients, hasAllRoutes) = (source.callers.notes.isEmpty, source.isReady)

@@ -57,8 +57,9 @@ package struct LiveScreen: Sendable {
     package func summary(_ model: ClusterModel) -> [String] {
         let verdict = Verdict(model)
         let gossip = GroupText(palette: palette, width: width, limit: Self.alarmLimit).gossip(model)
+        let service = verdict.service.isEmpty ? [] : [verdict.service.joined(separator: "; ")]
         return
-            ([header(model), verdict.sentence(within: width)] + gossip + nodeTable(model)
+            ([header(model), verdict.opening(within: width)] + service + gossip + nodeTable(model)
             + BrokerTable(palette: palette).lines(model)
             + alarms(verdict, limit: Self.alarmLimit, hasAdvice: true))
             .map { cut(printable($0)) }

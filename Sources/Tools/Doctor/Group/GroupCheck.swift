@@ -10,6 +10,8 @@ struct QueueRow: Encodable, Equatable {
     var owners: [String]?
     /// Stored messages that the group has not consumed. Negative if its offset is beyond the end of the queue.
     var lag: Int64?
+    /// The offset that its next message gets. It is 0 in a queue that has never had one.
+    var endOffset: Int64?
 }
 
 /// Judges a consumer group. A sign is a fault only if both samples show it.
@@ -72,7 +74,9 @@ struct GroupCheck {
         // Broadcasting members keep their offsets themselves.
         let (owners, offsets) = (last.owners(of: target), last.isBroadcasting ? nil : last)
         return target.queues.map {
-            QueueRow(broker: $0.brokerName, queue: $0.queueID, owners: owners[$0], lag: offsets?[$0]?.lag)
+            QueueRow(
+                broker: $0.brokerName, queue: $0.queueID, owners: owners[$0], lag: offsets?[$0]?.lag,
+                endOffset: offsets?[$0]?.stored)
         }
     }
 

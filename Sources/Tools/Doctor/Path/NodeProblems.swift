@@ -2,6 +2,7 @@ import Basics
 import ClusterView
 import NodeReport
 import ProblemCatalogue
+import Remoting
 
 /// The critical problems that one Hearsay node reports, in the words of `hearsay status`.
 struct NodeProblems {
@@ -27,7 +28,7 @@ struct NodeProblems {
         closedGroups = Set(reading.obstacles.filter { $0.obstacle != .masterFailed }.map(\.broker))
         let (model, names) = (ClusterModel(cluster: "", readings: [reading]), Set(status.brokers.map(\.name)))
         (self.status, port, self.model) = (status, address.port, model)
-        lostGroups = (status.lost ?? []).filter { $0.id == 0 && !names.contains($0.name) }
+        lostGroups = (status.lost ?? []).filter { $0.id == 0 && !names.contains($0.name) && $0.isDrained != true }
         drained = Set((status.drained ?? []).map(\.name))
         addresses = Dictionary(status.brokers.map { ("\($0.name):\($0.id)", $0.address) }) { first, _ in first }
         contests = Dictionary(grouping: model.differences.filter { $0.kind == .duplicateID }, by: \.subject)
@@ -39,6 +40,16 @@ struct NodeProblems {
     /// The brokers whose registrations the node refuses, as one problem. Those of the cluster come before strangers.
     var refusedBrokers: ProblemGroup? {
         ProblemGroup.all(model.findings.filter { $0.kind == .refusedBroker }).first
+    }
+
+    var hasAbsentMaster: Bool { model.findings.contains { $0.kind == .absentMaster } }
+
+    /// The warning that several RocketMQ clusters have the topic. A warning about many topics names only some.
+    func sharing(of topic: String, with route: TopicRouteData) -> Statement? {
+        let clusters = Set(route.brokerDatas.map(\.cluster)).sorted().listed
+        return status.openFindings.items.filter { $0.problem == .sharedTopic }.first { finding in
+            finding.topics.contains(topic) || finding.topicCount > finding.topics.count && finding.subject == clusters
+        }?.statement
     }
 
     func isDrained(_ group: String) -> Bool { drained.contains(group) }

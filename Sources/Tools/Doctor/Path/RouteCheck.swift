@@ -1,6 +1,7 @@
 import Basics
 import ClusterView
 import NodeReport
+import ProblemCatalogue
 import Remoting
 import TerminalText
 
@@ -29,11 +30,18 @@ struct RouteCheck {
                 .topic, topic + (sides.count == 1 ? "" : " at \(enumeration(members.map { "\($0.address)" }))"), verdict
             )
         }
-        if isForReading {
-            steps += Departures.verdicts(on: topic, at: servers, path.diagnosis).map { Step(.topic, topic, $0) }
-        }
+        let departures = Departures.verdicts(on: topic, at: servers, isForReading: isForReading, path.diagnosis)
+        steps += (departures + strayClusters).map { Step(.topic, topic, $0) }
         guard let verdict = (isForReading ? missingBrokers : nil) ?? difference else { return steps }
         return steps + [Step(.topic, topic, verdict)]
+    }
+
+    /// The warning of `hearsay status` that the route has queues of several RocketMQ clusters, if a node has it.
+    private var strayClusters: [Verdict] {
+        let findings = servers.compactMap { server in
+            server.routes[topic].flatMap { server.problems?.value?.sharing(of: topic, with: $0) }
+        }
+        return findings.prefix(1).map { .failed($0.sentence, fix: $0.advice) }
     }
 
     /// A remark if only one of its cluster's masters has the topic. Ordered, retry and read-only topics are left as they are.

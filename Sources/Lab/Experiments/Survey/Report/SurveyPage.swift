@@ -79,11 +79,12 @@ extension SurveyReport {
         }
         let rows = harmful.map { row -> HTML in
             let cells = zip(figures, tops).flatMap { figure, top in
-                arms.map { arm -> HTML in
-                    guard let value = row.figures[arm]?[figure.rawValue] else { return "<td>–</td>" }
+                zip(arms, armNames).map { arm, name -> HTML in
+                    let title: HTML = "data-title=\"\(figure.heading), \(name)\""
+                    guard let value = row.figures[arm]?[figure.rawValue] else { return "<td \(title)>–</td>" }
                     let colour = HTML.heat(value.mean, of: top ?? 0)
                     let kind = arm == arms[0] ? "baseline" : value.mark?.rawValue ?? ""
-                    return "<td class=\"\(kind)\" \(colour)>\(row.text(of: figure, in: arm))</td>"
+                    return "<td class=\"\(kind)\" \(colour) \(title)>\(row.text(of: figure, in: arm))</td>"
                 }
             }
             return "<tr><th scope=\"row\">\(link(row))</th><td>\(row.runs)</td><td>\(row.sends)</td>\(cells)</tr>\n"

@@ -73,17 +73,24 @@ package struct SurveyReport: Encodable {
         return start + clauses.joined() + "."
     }
 
-    /// The first row and its harm, in one sentence. `title` names a row.
+    /// The worst case that is known, in one sentence: a death that no master survives, and the first row with its harm. `title` names a row.
     func headline(_ title: (SurveyRow) -> String) -> String {
         guard let worst = faults.first else { return answer }
         let start = complete ? "What hurts most: " : "Interrupted. What hurts most so far: "
         let arm = rankedBy ?? arms.compactMap(Arm.init).max { worst.harm(in: $0) < worst.harm(in: $1) } ?? present
-        guard worst.harm(in: arm) > 0 else { return start + "none of these faults harms the cluster as it is." }
+        // No run tries the death of a machine.
+        let fatal = routes.singlePoints.first { $0.kind == .machine && !$0.hasSurvivor }.map {
+            "the death of machine \($0.name), which no master survives"
+        }
+        guard worst.harm(in: arm) > 0 else {
+            return start + (fatal.map { "\($0)." } ?? "none of these faults harms the cluster as it is.")
+        }
         let harms = Figure.ofClients.filter { $0.unit == .count }.compactMap { figure -> String? in
             guard let mean = worst[arm, figure]?.mean, mean > 0 else { return nil }
             return "\(figure == .sendsFailed ? shareText(mean, of: worst.sends) : meanText(mean)) \(figure.surveyName)"
         }
-        return start + "\(title(worst)), with \(enumeration(harms))\(arm == present ? "" : " under \(arm.surveyName)")."
+        return start + (fatal.map { "\($0); then " } ?? "")
+            + "\(title(worst)), with \(enumeration(harms))\(arm == present ? "" : " under \(arm.surveyName)")."
     }
 
     /// What orders the rows, as the end of a sentence.
