@@ -127,7 +127,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: hearsay
-          image: hearsay:0.11.0
+          image: hearsay:0.12.0
           # After a crash, `kubectl describe pod` shows the last lines of the log, with the crash report.
           terminationMessagePolicy: FallbackToLogsOnError
           args:

@@ -64,7 +64,7 @@ extension ParsableCommand {
 }
 
 /// Program name and version, as shown by `--version` and in a node's status. Packages, images and the chart take it from here.
-package let softwareVersion = "hearsay 0.11.0"
+package let softwareVersion = "hearsay 0.12.0"
 
 /// The commit that the program was built from, with `-dirty` if files differed from it; `unknown` unless `make` optimised it.
 package let programCommit = String(cString: program_commit())
