@@ -102,7 +102,9 @@ private final class Stage {
 
     func unregister(_ master: String) throws {
         let (port, connections) = try #require(brokers["\(master):0"])
-        let fields = ["clusterName": "C", "brokerName": master, "brokerId": "0", "brokerAddr": port.address]
+        let fields: KeyValuePairs<String, String?> = [
+            "clusterName": "C", "brokerName": master, "brokerId": "0", "brokerAddr": port.address,
+        ]
         for connection in connections { try connection.call(104, fields).expectOK() }
     }
 
