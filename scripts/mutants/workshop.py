@@ -11,8 +11,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 TOOLCHAIN = Path(shutil.which("swiftc") or "swiftc").resolve().parents[1]
 CORES = ["NameServerCore", "GossipCore", "FailureDetector"]
-# The tests of FailureDetector play the transition table of its page.
-COPIED = ["Sources", "Tests", "docs/internals/failure-detection.md", "scripts/mutants/planted.json"]
+COPIED = ["Sources", "Tests", "scripts/mutants/planted.json"]
 # Files that only the copy has, each with its origin.
 ADDED = {
     "Sources/sweep/main.swift": "scripts/mutants/Sweep.swift",

@@ -3,7 +3,7 @@ import FailureDetector
 import Foundation
 import Testing
 
-/// Plays each row of the transition table in docs/internals/failure-detection.md.
+/// Plays each row of transitions.txt.
 @Suite struct TransitionTests {
     struct Row: Sendable, CustomTestStringConvertible {
         var policy: DetectorPolicy
@@ -15,15 +15,12 @@ import Testing
     }
 
     static let rows: [Row] = {
-        let page = URL(filePath: #filePath).appending(path: "../../../../docs/internals/failure-detection.md")
-            .standardized
+        let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "transitions.txt")
         // Without rows, `everyStateIsReached` fails.
-        guard let text = try? String(contentsOf: page, encoding: .utf8) else { return [] }
-        let table = text.components(separatedBy: "| mode | from | events | to |")[1].components(separatedBy: "\n\n")[0]
-        return table.split(separator: "\n").dropFirst(2).flatMap { line in
-            let cells = line.replacing("`", with: "").split(separator: "|").map {
-                $0.trimmingCharacters(in: .whitespaces)
-            }
+        guard let text = try? String(contentsOf: file, encoding: .utf8) else { return [] }
+        let lines: [String] = text.components(separatedBy: "\n").filter { !$0.isEmpty && !$0.hasPrefix("#") }
+        return lines.flatMap { (line: String) -> [Row] in
+            let cells = line.components(separatedBy: "|").map { $0.trimmingCharacters(in: .whitespaces) }
             return cells[0].components(separatedBy: ", ").map { mode in
                 Row(
                     policy: DetectorPolicy.allCases.first { "\($0)" == mode }!, from: BrokerState(rawValue: cells[1])!,

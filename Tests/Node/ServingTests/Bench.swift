@@ -2,7 +2,7 @@ import Basics
 import Serving
 import Testing
 
-/// A `ServingState` with a clock, tables and files, driven by the events of docs/internals/readiness.md.
+/// A `ServingState` with a clock, tables and files, driven by the events of transitions.txt.
 final class Bench {
     private(set) var state = ServingState(.serving, now: .zero)
     private(set) var now = Instant(nanoseconds: 1_000_000_000)

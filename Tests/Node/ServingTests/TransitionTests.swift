@@ -3,7 +3,7 @@ import Foundation
 import Serving
 import Testing
 
-/// Plays the tables of docs/internals/readiness.md.
+/// Plays each row of transitions.txt, and checks the tables of phases and lookups in docs/internals/readiness.md.
 @Suite struct TransitionTests {
     private static func table(_ header: String) -> [[String]] {
         let page = URL(filePath: #filePath).appending(path: "../../../../docs/internals/readiness.md").standardized
@@ -16,7 +16,15 @@ import Testing
         }
     }
 
-    static let rows = table("| node | stored groups |")
+    static let rows: [[String]] = {
+        let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "transitions.txt")
+        // Without rows, `everyPhaseIsReached` fails.
+        let text = (try? String(contentsOf: file, encoding: .utf8)) ?? ""
+        let lines: [String] = text.components(separatedBy: "\n").filter { !$0.isEmpty && !$0.hasPrefix("#") }
+        return lines.map { (line: String) -> [String] in
+            line.components(separatedBy: "|").map { $0.trimmingCharacters(in: .whitespaces) }
+        }
+    }()
 
     /// A node in mode protect that has reached the phase.
     private func node(in phase: ServingPhase, gate: ServingSettings.Gate = .whileBrokersAreMissing) throws -> Bench {

@@ -159,23 +159,20 @@ struct ApacheComparisonTests {
         #expect(Set(IntendedDifference.allCases).subtracting(results.flatMap(\.differences)) == [])
     }
 
-    /// The cells of the table below a heading of docs/internals/failure-detection.md.
-    private func table(below heading: String) throws -> [[String]] {
-        let page = try #require(text(of: Repository.path("docs/internals/failure-detection.md")))
-        let section = page.split(separator: "\n").drop { $0 != heading }.dropFirst().prefix { !$0.hasPrefix("#") }
-        return section.filter { $0.hasPrefix("| `") }.map { $0.split(separator: "|").map(String.init) }
-    }
-
-    @Test func theManualHasEachRowWithItsBound() throws {
-        let rows = try table(below: "## Differences from Apache's rule")
-        #expect(rows.map { $0[0] } == IntendedDifference.allCases.map { " `\($0.rawValue)` " })
-        for (row, difference) in zip(rows, IntendedDifference.allCases) {
+    @Test func theListHasEachDifferenceWithItsBound() throws {
+        let list = try #require(text(of: Repository.path("Tests/Verification/SimulatorTests/differences.txt")))
+        let lines: [String] = list.split(separator: "\n").map { String($0) }
+        let names = lines.filter { !$0.hasPrefix("#") && !$0.hasPrefix(" ") }
+        let ends = lines.filter { $0.hasPrefix("  ends: ") }
+        #expect(names == IntendedDifference.allCases.map(\.rawValue))
+        #expect(ends.count == names.count)
+        for (end, difference) in zip(ends, IntendedDifference.allCases) {
             let bound = difference.bound(ClusterOptions(seed: 1), timeout: .seconds(999)).components.seconds
             let beginning =
                 bound == 0
                 ? " when "
                 : bound == 999 ? " T after " : bound > 999 ? " T + \(bound - 999) s after " : " \(bound) s after "
-            #expect(row[2].hasPrefix(beginning), "\(difference)")
+            #expect(end.hasPrefix("  ends:" + beginning), "\(difference)")
         }
     }
 

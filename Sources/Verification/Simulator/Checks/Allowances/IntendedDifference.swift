@@ -2,7 +2,7 @@ import NameServerNode
 
 /// A way in which a client can be worse off than under Apache's rule, by design.
 ///
-/// docs/internals/failure-detection.md has one row for each, and a test keeps the two alike.
+/// SimulatorTests/differences.txt describes each, and a test keeps the two alike.
 package enum IntendedDifference: String, CaseIterable, Sendable {
     // The route offers a queue that does not work.
     case closeGrace, keptBrokerFails, cutOffProducers, cutOffClients, missedChange, droppedTopic

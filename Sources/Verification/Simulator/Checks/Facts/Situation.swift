@@ -52,7 +52,7 @@ struct Situation {
     /// A node that cannot probe a copy has no way to reach it before it registers.
     var reachesBroker: Int64 { isCopy && !canProbe ? now : max(reachesHost ?? now, broker.startedAt) }
 
-    /// When a closed connection or a refused probe has shown the node that the broker was killed ("Limits of closeGrace").
+    /// When a closed connection or a refused probe has shown the node that the broker was killed.
     var proofOfKill: Int64? {
         // No node can tell a heartbeat that was under way at the kill from one of a living broker.
         guard broker.platform == nil, !view.isServedByShadow, let killed = broker.endedAt, lastHeartbeat <= killed,
