@@ -5,6 +5,9 @@ import NameServerCore
 import NameServerNode
 
 /// 33: what has differed between two nodes for 12 s while all compared is reported by both, and nothing else is.
+///
+/// Limits: it looks once a minute, and skips the permissions of groups with an acting master. With over 1,000 brokers,
+/// only some differences must be reported.
 final class DifferencesAreTold: GossipCheck, Invariant {
     let number = 33
     let name = "differences are reported"

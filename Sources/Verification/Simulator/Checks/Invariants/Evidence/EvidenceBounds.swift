@@ -6,6 +6,13 @@ import NameServerNode
 /// 1, 2, 12 to 15: what a node keeps of its peers' word is never younger than the truth, and came by an answer.
 ///
 /// One class for all six, since all look at the same change of the same record; each violation carries its number.
+///
+/// - 1: a node never takes a peer's heartbeat for younger than it really is.
+/// - 2: the true age lies between the two bounds that the node keeps.
+/// - 12: a node uses each response once, and none from an earlier incarnation of a peer.
+/// - 13: a node uses no age that it has not requested, and no event from before its first contact with the peer.
+/// - 14: an age only grows, unless there is a newer event.
+/// - 15: after a clock has paused, nodes increase the ages so that 1 holds again.
 final class EvidenceBounds: GossipChecks, Invariant {
     /// What the clock of the node shows that is looked at.
     private var now = Instant.zero
@@ -145,6 +152,8 @@ final class EvidenceBounds: GossipChecks, Invariant {
 }
 
 /// 6: gossip never refreshes a first-hand entry.
+///
+/// Other checks read the time of the last accepted heartbeat from the node's tables, and rely on this one.
 final class FirstHandUntouched: GossipCheck, Invariant {
     let number = 6
     let name = "first-hand untouched"

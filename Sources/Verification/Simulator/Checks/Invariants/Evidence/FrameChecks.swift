@@ -5,6 +5,13 @@ import NameServerCore
 import NameServerNode
 
 /// 7, 11, 12, 17, 21, 27, 28 and 36: what may be sent, and by whom. Looks at every frame on the way out.
+///
+/// - 7: digests and responses contain only first-hand data, and no entry that has lost its id.
+/// - 11: a warming node gives no evidence.
+/// - 17: nodes with equal tables exchange only digests.
+/// - 21: topics that a broker has dropped are never gossiped as part of its registration.
+/// - 28: a handover never makes an entry younger.
+/// - 36: nodes can decode each other's frames.
 final class FrameChecks: GossipChecks, Invariant {
     /// By node: fingerprints of the digests that its present life has sent.
     private var digests: [(life: Int, last: UInt64, all: Set<UInt64>)]

@@ -47,6 +47,9 @@ final class Witnessed: GossipCheck, Invariant {
 }
 
 /// 19: no replica is evicted for its silence while a reachable, ready node hears it.
+///
+/// Limits: a learned broker may be removed after a doubt if neither a peer's copy nor an answer has named its port to
+/// the node.
 final class NoFalseEviction: GossipCheck, Invariant {
     let number = 19
     let name = "no false eviction"

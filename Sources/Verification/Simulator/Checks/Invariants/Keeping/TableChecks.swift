@@ -48,6 +48,9 @@ final class SameLearnedBrokers: GossipCheck, Invariant {
 
 /// 20, of late entries: a later, different registration at the witnesses replaces one within 10 s. After its warm-up, mode protect
 /// learns another broker only if half of the nodes have it. Invariant 32 checks that no fresh entry is replaced.
+///
+/// Limits: it requires a replacement only after the cluster has been stable for 20 s, and only under the same id and
+/// address. It does not forbid a replacement by an equal registration.
 final class LateEntriesAreReplaced: GossipCheck, Invariant {
     let number = 20
     let name = "late entries are replaced"

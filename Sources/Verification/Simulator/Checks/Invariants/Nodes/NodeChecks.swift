@@ -73,6 +73,8 @@ final class NothingLeft: Invariant {
 }
 
 /// 22: a frame that is turned down changes nothing but counters.
+///
+/// Limits: it covers late, duplicated and unauthorized frames. Lying peers are in scenario 22 and `GossipCoreTests`.
 final class RefusedFrames: GossipCheck, Invariant {
     let number = 22
     let name = "refused frames change nothing"

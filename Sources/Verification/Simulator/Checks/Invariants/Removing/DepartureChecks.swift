@@ -5,6 +5,11 @@ import NameServerNode
 import Serving
 
 /// 8, 9, 10 and 23 (tombstones): who said goodbye, or was evicted, comes back on later signs of life only.
+///
+/// - 8: an unregistered broker stays away until a heartbeat that is certainly later.
+/// - 9: evidence that may be older than an unregistration never overrides it.
+/// - 10: after an expiry, only newer evidence brings a broker back.
+/// - 23: everything that gossip remembers has a size limit, and expires.
 final class DepartureChecks: GossipChecks, Invariant {
     /// Tombstone against evidence, by node and broker, at the last look: one second's grace for what is on its way.
     private var suspected: Set<Int> = []

@@ -87,6 +87,9 @@ final class NotExcludedEarly: GossipCheck, Invariant {
 
 /// 30: a probed broker that has lost power or hangs is excluded 34 s later, unless there is an outage. After 10 s a node copies
 /// it only with the length of its silence, and the receiver then excludes it at the same time.
+///
+/// Limits: for a broker that is learned after its failure it counts from then, and only if all nodes reached the broker
+/// until the failure. It does not count an answer that arrives 3 s or more after the failure.
 final class DeadBrokersLeave: GossipCheck, Invariant {
     let number = 30
     let name = "dead brokers leave"

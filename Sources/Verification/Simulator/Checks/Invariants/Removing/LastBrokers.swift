@@ -7,6 +7,9 @@ import Serving
 /// 41: when a node loses a whole RocketMQ cluster at once, timeouts never leave its clients with a part of that cluster. And a
 /// node whose last brokers have timed out refuses lookups, so that clients keep their routes.
 /// Invariant 3 checks that no other broker stays longer, and invariant 32 that a node with brokers does not refuse.
+///
+/// Limits: it looks once a second. It checks the first rule only without pauses and learned brokers, and the second
+/// only if the last broker was first-hand.
 final class LastBrokers: Invariant {
     let number = 41
     let name = "the last brokers leave together"

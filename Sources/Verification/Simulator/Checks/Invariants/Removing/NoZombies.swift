@@ -6,6 +6,9 @@ import NameServerNode
 /// 3: a broker is served for at most its timeout after the last heartbeat that any node processed, plus the time for which this node
 /// was paused since. What a node reads after a pause counts for itself alone, as RocketMQ's rule has it. Brokers that fell silent
 /// together have the last of their timeouts.
+///
+/// Limits: it decides from the requests and responses whether brokers fell silent together. A broker whose connection
+/// has closed, or whose id another has claimed, does not show that its cluster lives.
 final class NoZombies: Invariant {
     let number = 3
     let name = "no zombies"

@@ -9,6 +9,9 @@ import Remoting
 ///
 /// The oracle checks the instant at a node that has the proof, and that no queues close without one. This check goes by what the
 /// brokers really have, so it also covers a node that has only learned the master.
+///
+/// Limits: it leaves out the brokers that change identity, which the oracle judges, and topics that request 217 has
+/// ever named.
 final class DroppedTopicsClose: GossipCheck, Invariant {
     let number = 44
     let name = "dropped topics take no sends"

@@ -6,6 +6,15 @@ import NameServerNode
 ///
 /// A client is worse off if the node's route lacks a working queue that the shadow's has, or has a failing queue that the shadow's
 /// lacks. A queue works only if the node's clients reach it. That is allowed only by an `IntendedDifference` and within its bound.
+///
+/// Limits:
+/// - It cannot see a difference that lasts less than a second, except after a kill.
+/// - It leaves out the brokers that change identity, and lets a killed copy stay listed once it is excluded.
+/// - It does not compare the routes that running clients keep after "no such topic".
+/// - It does not check that `drain` and `gateUnknownTopics` end. Invariants 24 and 11 do.
+/// - A simulated slave does not register the topics that a real one copies from its master.
+/// - No elected master steps down without a successor, no broker is behind a proxy, and no fault blocks only the probes
+///   of a broker that has answered them.
 final class NoWorseThanApache: Invariant {
     let number = 39
     let name = "no worse than Apache's rule"

@@ -9,6 +9,8 @@ import Serving
 ///
 /// Of a broker that is excluded the oracle knows only bounds, and the other checks only whether it is served. This one ties
 /// the two together: it asks about one such group in every way there is.
+///
+/// Limits: it checks one group and one topic of each node in 8 s.
 final class OneView: Invariant {
     let number = 35
     let name = "one view"

@@ -8,6 +8,9 @@ import Remoting
 /// 45: a silent master keeps its writable queues of an ordered topic, and a group has the same addresses there as in other routes.
 ///
 /// Invariant 3 checks that the master leaves at its timeout, and invariant 40 that it takes no sends of other topics.
+///
+/// Limits: it looks at the main port. It leaves out runs with `deleteTopicWithBrokerRegistration`, groups with
+/// elections, 4.x masters, and groups whose queues an operator or the broker has ever closed or removed.
 final class KeysStay: GossipCheck, Invariant {
     let number = 45
     let name = "keys of ordered topics stay"

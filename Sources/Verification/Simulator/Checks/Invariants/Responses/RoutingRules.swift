@@ -9,6 +9,8 @@ import Serving
 ///
 /// The oracle knows only the main port, and lets a drained broker have the write bit or not. Invariant 39 checks the other side of
 /// a drain: that it does not take a topic's last writable broker.
+///
+/// Limits: it does not check which of several drained or silent brokers takes the sends.
 final class RoutingRules: Invariant {
     let number = 40
     let name = "views and drains"
