@@ -60,6 +60,16 @@ import Testing
         #expect(pages.filter { !links.contains($0) } == [])
     }
 
+    /// A maintainer can read them in two hours, apart from protocol.md. Cases belong in test data, and details in comments.
+    @Test func theInternalsHaveAtMost33000Words() throws {
+        var words = 0
+        for path in Repository.files(in: ["docs/internals"], endings: [".md"]) {
+            let page = try #require(text(of: path))
+            words += page.split(whereSeparator: { $0 == " " || $0 == "\n" }).count
+        }
+        #expect(words > 0 && words <= 33_000, "\(words) words")
+    }
+
     /// An alert with several rules begins with its first one.
     @Test func theSectionOfAnAlertBeginsWithItsSeverityAndDelay() throws {
         let rules = try #require(text(of: Repository.path("deploy/monitoring/hearsay.rules.yml")))
