@@ -14,7 +14,8 @@ import Testing
             ("drain stop 121", nil), ("drain stop undrain 121", nil), ("stop 121 drain undrain", nil),
             ("drain undrain stop 121", .absentMaster), ("stop 121 start", nil), ("stop 121 move", nil),
             ("stop 121 reuse", nil), ("stop 100 start stop 100", nil), ("stop 121 move drain stop undrain 121", nil),
-            ("kill", .lostBroker), ("drain kill", .lostBroker), ("kill drain", nil), ("kill drain undrain", nil),
+            ("stop stop 121", .absentMaster), ("kill", .lostBroker), ("drain kill", .lostBroker), ("kill drain", nil),
+            ("kill drain undrain", nil),
         ] as [(String, Problem?)])
     func theWarning(steps: String, problem: Problem?) throws {
         let node = CoreNode()

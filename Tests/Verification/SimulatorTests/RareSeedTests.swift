@@ -49,6 +49,12 @@ struct RareSeedTests {
         (170_000_399, .protect, 1_020),
         // One peer reports a kill to a starting node, just before another hands it the broker.
         (176_000_078, .replicate, nil),
+        // A node's clock stands still while a master's former connection is open.
+        (178_000_028, .replicate, 560),
+        // A master's older connection is still ignored after a copy has replaced its entry.
+        (178_000_216, .replicate, 340),
+        // A handover over a link of 300 B/s never ends.
+        (178_000_221, .replicate, 400),
     ]
 
     @Test(.slow, arguments: runs)

@@ -98,7 +98,7 @@ extension BrokerGroup {
 
     /// 2.24: a master's older registration is ignored while the learned entry that has replaced its own is served.
     func mayIgnore(_ new: Registration) -> Bool {
-        guard new.id == 0, let later = replaced[new.place], later.connection == new.connection else { return false }
+        guard new.id == 0, let later = replaced[new.place], new.connection <= later.connection else { return false }
         return new.table.version.counter ?? .max < later.counter ?? .min
     }
 
