@@ -60,14 +60,16 @@ import Testing
         #expect(pages.filter { !links.contains($0) } == [])
     }
 
-    /// A maintainer can read them in two hours, apart from protocol.md. Cases belong in test data, and details in comments.
-    @Test func theInternalsHaveAtMost33000Words() throws {
+    /// A maintainer can read the internals in two hours, apart from protocol.md. Cases belong in test data, and details in comments.
+    @Test(arguments: [("docs/internals", 33_000), ("docs", 34_999)])
+    func thePagesOfADirectoryStayShort(directory: String, limit: Int) throws {
         var words = 0
-        for path in Repository.files(in: ["docs/internals"], endings: [".md"]) {
-            let page = try #require(text(of: path))
+        let names = try FileManager.default.contentsOfDirectory(atPath: Repository.path(directory))
+        for name in names where name.hasSuffix(".md") {
+            let page = try #require(text(of: Repository.path("\(directory)/\(name)")))
             words += page.split(whereSeparator: { $0 == " " || $0 == "\n" }).count
         }
-        #expect(words > 0 && words <= 33_000, "\(words) words")
+        #expect(words > 0 && words <= limit, "\(words) words")
     }
 
     /// An alert with several rules begins with its first one.

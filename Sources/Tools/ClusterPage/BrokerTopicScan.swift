@@ -140,7 +140,7 @@ final class BrokerTopicScan {
         JSONWriter.object { json in
             json.member("node", query.node)
             let unchecked = candidates.count - checked + omitted
-            json.member("count", count ?? (unchecked == 0 ? found.count : nil))
+            json.member("count", unchecked == 0 ? found.count : count)
             json.member("unchecked", unchecked)
             json.member("inUse", inUse)
             json.member("topics", found) { json, topic in

@@ -30,11 +30,11 @@ import Testing
     }
 
     /// A survey with made-up runs. `harm` gives, by scenario and run, the failed sends and duplicates of each arm.
-    private func report(_ changes: [String] = [], path: String? = nil, runs: Int?, harm: (String, Int) throws -> [Int]?)
+    private func report(_ changes: [String] = [], runs: Int?, harm: (String, Int) throws -> [Int]?)
         throws
         -> SurveyReport
     {
-        let survey = try survey(changes, path: path)
+        let survey = try survey(changes)
         var study = try SurveyStudy(
             survey, routes: RouteFindings(survey.cluster, options: [], folder: "out"), runs: runs)
         try? study.run { batch, take in
@@ -141,14 +141,9 @@ import Testing
     }
 
     @Test func aMachineThatNoMasterSurvivesComesFirst() throws {
-        let path = try directory.write(
-            """
-            nodes: [{name: n, listen: '127.0.0.1:9876'}]
-            brokers: [{group: a, replicas: [{id: 0, listen: '127.0.0.1:10911'}], topics: [{name: Orders}]}]
-            """, to: "cluster.yaml")
-        let report = try report(path: path, runs: 1) { _, _ in nil }
-        #expect(
-            report.headline(\.title) == "What hurts most: the death of machine 127.0.0.1, which no master survives.")
+        let machine = ["machines={box: [broker-a, broker-b, broker-c]}", "sites={}"]
+        let headline = try report(machine, runs: 1) { _, _ in nil }.headline(\.title)
+        #expect(headline == "What hurts most: the death of machine box, which no master survives.")
     }
 
     @Test func aFaultThatHasNotRunIsNotCalledHarmless() throws {

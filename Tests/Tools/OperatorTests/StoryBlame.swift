@@ -85,7 +85,7 @@ struct StoryBlame {
         func gossip(_ node: String) -> String { "peers " + [subject, node].sorted().joined(separator: " ") }
         switch statement.problem {
         case .topicOutage, .lostTopics, .masterless, .masterLost, .masterSilent, .stoppedMaster, .actingMaster,
-            .silentBroker, .excludedBroker, .lostBroker, .brokerSilent, .unregistered, .stoppedBroker:
+            .silentBroker, .excludedBroker, .lostBroker, .brokerSilent, .unregistered, .stoppedBroker, .absentMaster:
             return [["broker \(broker)"]]
         case .unreachableTopics, .autoDrained: return [["broker \(broker)", "port \(broker)"]]
         case .silentPort: return [["port \(broker)"]]

@@ -55,6 +55,8 @@ struct RareSeedTests {
         (178_000_216, .replicate, 340),
         // A handover over a link of 300 B/s never ends.
         (178_000_221, .replicate, 400),
+        // A node is handed a killed master, whose kill a peer reports under its later id.
+        (179_000_049, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

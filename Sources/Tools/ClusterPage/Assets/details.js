@@ -5,7 +5,6 @@ import { hasText, language, listed, short, t } from "./language.js";
 import * as live from "./live.js";
 import { patch } from "./patch.js";
 import { cut, summary } from "./requests.js";
-import { event } from "./sentences.js";
 import { permission } from "./topics.js";
 import { behind, go, linkTo, place } from "./views.js";
 import { find, make, say, table } from "./words.js";
@@ -43,11 +42,10 @@ const reason = (opinion, replica) => {
   if (language === "en" || !hasText(`source.${opinion.source}`)) return sentence;
   const { departure, refusal, obstacle, stillListed, claimants } = opinion;
   const isDisplaced = opinion.address && opinion.address !== replica.address;
-  const removal = departure && event({ ...departure, headline: departure.text, subject: `${replica.name}:${replica.id}`, nodes: [], count: 1 });
   return [
     make("p", {}, summary(
       stillListed && exception(stillListed), t(isDisplaced ? "source.displaced" : `source.${opinion.source}`, opinion),
-      opinion.mayHang && t("broker.mayHang"), removal && !removal.lang && removal.headline,
+      opinion.mayHang && t("broker.mayHang"), hasText(`departure.${departure?.kind}`) && t(`departure.${departure.kind}`),
       refusal && problem({ parameters: refusal }).headline, claimants && t("broker.claimants", { addresses: listed(claimants) }),
       hasText(`obstacle.${obstacle}`) && t(`obstacle.${obstacle}`, { broker: replica.name }),
       opinion.ageMillis !== undefined && t("cell.age", { time: short(opinion.ageMillis) }))),

@@ -20,7 +20,7 @@ final class Wire {
         var refusalReportedAt: Int64?
         /// When the broker's port last refused or closed a probe while the node had no registration connection.
         var rejectedAt: Int64?
-        /// The broker's last registration.
+        /// The broker's last registration, and its id there or in a later copy.
         var registeredAt: Int64?, registeredID: Int64?
         fileprivate weak var registration: SimulatedStream?
         /// The last registration that followed a closed connection, and the last bytes before that close.
@@ -227,6 +227,9 @@ final class Wire {
                 guard let broker = cluster.allBrokers.firstIndex(where: { $0.roles.contains(record.summary.identity) })
                 else { continue }
                 contacts[node][broker, default: Contact()].copiedAt = cluster.world.time
+                if contacts[node][broker]?.isRegistrationOpen == false {
+                    contacts[node][broker]?.registeredID = record.summary.identity.id
+                }
                 if contacts[node][broker]?.firstCopiedAt == nil {
                     contacts[node][broker]?.firstCopiedAt = cluster.world.time
                 }
