@@ -1,6 +1,7 @@
 // The `$ hearsay` examples in docs/ must show what this build prints.
 
 import TestSupport
+import TestTraits
 import Testing
 
 @Suite(.slow, .ownThread, .needs(.python)) struct ManualTests {

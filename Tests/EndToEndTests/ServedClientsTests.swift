@@ -17,6 +17,7 @@ import Testing
         #expect(try run(cluster, "status", "--fail-on", "critical").status == .exit(0))
         let doctor = try run(cluster, "doctor", "orders")
         #expect(doctor.status == .exit(1) && doctor.output.contains("the master of broker-b has left"), "\(doctor)")
+        #expect(doctor.output.contains("hearsay drain broker-b"), "\(doctor)")
         #expect(try !run(cluster, "doctor", "own").output.contains("broker-b has left"))
         for command in ["drain", "undrain"] { #expect(try run(cluster, command, "broker-b").status == .exit(0)) }
         try cluster.wait("the end of the warning") { try run(cluster, "status", "--strict").status == .exit(0) }

@@ -66,6 +66,8 @@ class Sandbox:
         (self.directory / name).write_text(replace_words(text, self.real))
 
     def as_shown(self, output: str) -> str:
+        # The manual describes the packaged program, and tests run an unoptimised one.
+        output = re.sub(r"(?m)^hearsay: this build is not optimised.*\n", "", output)
         return replace_words(output, {real: shown for shown, real in self.real.items()}, keeps_columns=True)
 
     def arguments(self, command: str) -> list[str]:

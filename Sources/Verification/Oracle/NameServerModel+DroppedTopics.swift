@@ -32,7 +32,8 @@ extension NameServerModel {
     /// Call it after the model has applied a registration.
     mutating func noteRepetition(of new: Registration, by sender: [String?]) {
         noteGrowth(of: new, by: sender)
-        if new.id == 0 { masterConnections[new.name, default: [:]][new.connection] = now }
+        let previous =
+            new.id == 0 ? masterConnections[new.name, default: [:]].updateValue(now, forKey: new.connection) : nil
         guard let rules, new.id == 0, new.table.topics.count > 1 else {
             repetitions[sender] = nil
             return
@@ -50,7 +51,9 @@ extension NameServerModel {
         }
         guard now - run.since >= half + Self.datingSlack, pause == nil else { return }
         let inUse = (masterConnections[new.name] ?? [:]).filter { connection, registeredAt in
+            // One that has closed counts if it has registered in between.
             senders[connection] != nil && now - registeredAt < rules.heartbeat * 13 / 6 + Self.datingSlack
+                || registeredAt > previous ?? now
         }
         masterConnections[new.name] = inUse
         guard inUse.keys.allSatisfy({ $0 == new.connection }) else { return }

@@ -57,6 +57,10 @@ struct RareSeedTests {
         (178_000_221, .replicate, 400),
         // A node is handed a killed master, whose kill a peer reports under its later id.
         (179_000_049, .protect, nil),
+        // A rival registers between a master's two tables, and then unregisters.
+        (179_000_263, .protect, 560),
+        // A node starts a second after a slave's timeout, while a firewall rejects all brokers.
+        (179_000_165, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

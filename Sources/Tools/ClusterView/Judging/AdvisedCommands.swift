@@ -2,7 +2,7 @@ import Basics
 import TerminalText
 
 /// The value of the problem catalogue's parameter `argument`.
-func commandArgument(_ name: String) -> String { ShellCommand("", [name]).operands }
+package func commandArgument(_ name: String) -> String { ShellCommand("", [name]).operands }
 
 extension ShellCommand {
     /// Deletes a group's queues of a topic. Unless there is exactly one topic, it has a placeholder.

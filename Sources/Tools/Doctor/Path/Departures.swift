@@ -1,5 +1,6 @@
 import ClusterView
 import NodeReport
+import ProblemCatalogue
 import Remoting
 
 /// The broker groups whose master a Hearsay node has excluded or lost, or has seen stop without a drain, as far as they concern one topic.
@@ -37,7 +38,8 @@ struct Departures {
         let all = servers.compactMap { $0.departures[topic] }
         let reports = isForReading ? all : []
         let routed = servers.flatMap { $0.routes[topic]?.queueDatas ?? [] }.map(\.brokerName)
-        let known = Set(reports.flatMap(\.known) + all.flatMap(\.absent))
+        let absent = all.flatMap(\.absent)
+        let known = Set(reports.flatMap(\.known) + absent)
         let names = known.union(reports.flatMap(\.possible)).subtracting(routed).sorted()
         return names.filter { name in !servers.contains { $0.hasDrained(name) } }.map {
             let isOutOfSight = diagnosis?.state(ofMasterOf: $0) == .outOfSight
@@ -45,7 +47,9 @@ struct Departures {
                 "the master of \(clipped($0)) has left the routes, so any messages that wait there cannot be read",
                 fix: isOutOfSight
                     ? Suspect.outOfSight([$0]).fix
-                    : "check that master's host, process and network; hearsay events shows when it left"
+                    : absent.contains($0)
+                        ? Statement(.absentMaster, $0, [.argument: commandArgument($0)]).advice
+                        : "check that master's host, process and network; hearsay events shows when it left"
             ).remarking(known.contains($0) ? [] : ["it is not known whether it had this topic"])
         }
     }

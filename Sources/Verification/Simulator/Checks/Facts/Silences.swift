@@ -49,7 +49,9 @@ final class Silences {
             let latest = heardAnywhereAt(entry)
             // A pause delays the timeout, and makes the heartbeats that have waited look older to the peers.
             let slack = Self.look + truth.pausedTime(of: node.host, since: entry.heardAt - entry.timeout)
-            guard now <= latest + entry.timeout + slack + truth.hiddenPause(at: node, since: latest) else { continue }
+            // A node that starts just after the timeout is handed the broker by a peer that waits for the cluster too.
+            let decidedAt = max(latest + entry.timeout, min(node.startedAt, latest + entry.timeout / 16 * 21))
+            guard now <= decidedAt + slack + truth.hiddenPause(at: node, since: latest) else { continue }
             let limit = latest + Self.overdue(entry.timeout).upperBound
             let lives = listed.contains {
                 $0.broker.cluster == entry.broker.cluster
