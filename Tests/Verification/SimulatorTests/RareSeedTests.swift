@@ -61,6 +61,8 @@ struct RareSeedTests {
         (179_000_263, .protect, 560),
         // A node starts a second after a slave's timeout, while a firewall rejects all brokers.
         (179_000_165, .protect, nil),
+        // A killed master keeps a half-open connection until the node removes it.
+        (179_000_558, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

@@ -79,7 +79,8 @@ struct Situation {
             && wire.registeredID ?? broker.brokerID == broker.brokerID
         // A refusal counts only once the registration connection has closed.
         let isShown = (portWorked || isReported) && !wire.isRegistrationOpen && !broker.deniesProbes
-        let closed = wire.registrationClosedAt
+        // A node closes the connection as it removes the broker, and `Wire` gets that close only with the next event.
+        let closed = wire.registrationClosedAt < wire.registeredAt ?? 0 ? now : wire.registrationClosedAt
         return canProbe && isShown && !looksLikeFirewall
             ? max(
                 portWorked ? killed : reportedAt ?? killed, dropped, closed,
