@@ -1,5 +1,6 @@
 import Basics
 import NodeReport
+import RouteClient
 import TerminalText
 
 extension ClusterComparison {
@@ -51,7 +52,8 @@ extension ClusterComparison {
         // A change that leaves out a node exits with 1, even if that node has the value.
         let targets = sides.flatMap(\.members).addressList
         // A node has this value already, so it is copied even if it is an order that clients cannot parse.
-        let options = ["-n", targets] + (namespace == orderNamespace ? ["--force"] : [])
+        let isUnreadable = namespace == orderNamespace && QueueDerivation.malformedItem(inOrder: values[0]) != nil
+        let options = ["-n", targets] + (isUnreadable ? ["--force"] : [])
         let put = ShellCommand("hearsay admin kv put", [namespace, key, values[0]], options: options)
         let delete =
             sides.contains { $0.value == nil }
