@@ -179,6 +179,9 @@ package final class Hearsay {
         return all.contains(permission)
     }
 
+    /// Whether some replica of the group has registered without `enableActingMaster`.
+    func hasDeclinedActing(_ name: String) -> Bool { acting[name]?.contains(false) == true }
+
     /// Whether some replica has said this of its group.
     func hasSaid(_ data: BrokerData) -> Bool {
         zones[data.brokerName]?.contains(data.zoneName) == true

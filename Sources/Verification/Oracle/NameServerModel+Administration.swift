@@ -20,11 +20,15 @@ extension NameServerModel {
             request["brokerName"].map { name in
                 rules?.hearsay.administered.insert(name)
                 let copies = rules?.copiedTopics(of: name) ?? []
+                let images = images[name]
+                func fits(_ group: BrokerGroup) -> Bool {
+                    let certain = group.topics.keys.count { !group.mayLack($0, after: images) }
+                    return (certain...copies.union(group.topics.keys).count).contains(said ?? -1)
+                }
                 return withGroup(name) { groups in
                     // The count may be that of a learned replica, and then it rules out no state.
                     let isRight =
-                        answer == nil || mayLearn
-                        || groups.learn { ($0.topics.count...copies.union($0.topics.keys).count).contains(said ?? -1) }
+                        answer == nil || mayLearn || groups.learn(fits)
                     groups.change { $0.setPermissions(isWipe: isWipe) }
                     return isRight
                 }

@@ -63,6 +63,10 @@ struct RareSeedTests {
         (179_000_165, .protect, nil),
         // A killed master keeps a half-open connection until the node removes it.
         (179_000_558, .protect, nil),
+        // A slave leaves a group whose master is a copy without acting slaves.
+        (181_000_318, .protect, 280),
+        // A master's copy removes the topics that its slave had brought, and a wipe counts the others.
+        (181_000_384, .protect, 1_140),
     ]
 
     @Test(.slow, arguments: runs)
