@@ -67,6 +67,8 @@ struct RareSeedTests {
         (181_000_318, .protect, 280),
         // A master's copy removes the topics that its slave had brought, and a wipe counts the others.
         (181_000_384, .protect, 1_140),
+        // A peer that has missed that a master became read-only lifts the wipe that another peer has handed over.
+        (183_000_355, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)
