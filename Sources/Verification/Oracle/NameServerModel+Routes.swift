@@ -225,9 +225,14 @@ extension NameServerModel {
             let isRight = mayShow(name) {
                 isHeld($0) || isLeftover($0) || said.queues == nil && images != nil && $0.mayLack(topic, after: images)
                     || mayAwait && $0.data?.brokerAddrs[0] == nil
-            } byHearsay: {
-                zone != nil && said.queues == nil || $1.allows(said, of: name, topic, instead: $0, at: now)
-                    || mayLoseWriteBit($0) && $1.allows(said.undrained, of: name, topic, instead: $0, at: now)
+            } byHearsay: { group, rules in
+                var group = group
+                // What request 217 has done to a copy also lasts while gossip changes the group's replicas.
+                if let queues = said.queues, group.hasVersion(of: images), rules.allows(edited: queues, of: topic) {
+                    group.topics[topic] = queues
+                }
+                return zone != nil && said.queues == nil || rules.allows(said, of: name, topic, instead: group, at: now)
+                    || mayLoseWriteBit(group) && rules.allows(said.undrained, of: name, topic, instead: group, at: now)
             }
             let possible = withGroup(name) { groups in groups.all }
             if !isRight {

@@ -69,6 +69,8 @@ struct RareSeedTests {
         (181_000_384, .protect, 1_140),
         // A peer that has missed that a master became read-only lifts the wipe that another peer has handed over.
         (183_000_355, .protect, nil),
+        // Request 217 changes a copy, whose master later hangs, so that its slave acts.
+        (183_000_591, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)
