@@ -418,7 +418,7 @@ package struct Gossip: ~Copyable {
         sessions.reset(peer)
         sessions[peer].nextExchange = now + settings.period * 2
         clocks.connected(peer)
-        consultations.linkOpened(to: peer)
+        consultations.linkOpened(to: peer, now: now)
         witnesses.sendUnregistrations(to: peer, now: now)
     }
 

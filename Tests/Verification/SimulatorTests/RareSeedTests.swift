@@ -71,6 +71,10 @@ struct RareSeedTests {
         (183_000_355, .protect, nil),
         // Request 217 changes a copy, whose master later hangs, so that its slave acts.
         (183_000_591, .protect, nil),
+        // A starting node connects to a peer between that peer's refused probe and its removal of the broker.
+        (184_000_076, .protect, nil),
+        // A master of an older term takes the id of a dead copy.
+        (184_000_190, .protect, 620),
     ]
 
     @Test(.slow, arguments: runs)

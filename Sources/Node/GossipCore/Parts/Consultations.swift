@@ -1,7 +1,8 @@
 // Carries the failure detector's evidence between nodes, and decides nothing. Doubts are sent at once. Answers to probes are
 // requested, as heartbeats are (rule R2), and only for the brokers that the detector asks about.
 //
-// A peer that is paused or disconnected misses a doubt. So the refusals of brokers that have left are sent again on each new link.
+// A peer that is paused or disconnected misses a doubt. So each new link gets the refusals of brokers that have left, and
+// those that are still being judged.
 // A node that starts can get them before another peer hands it the broker, so it keeps them for that.
 
 import Basics
@@ -37,9 +38,11 @@ final class Consultations: GossipPart {
 
     func linkClosed(_ peer: Peer) { links.reset(peer) }
 
-    func linkOpened(to peer: Peer) {
-        let gone = refusedAt.keys.filter { own.replica(hash: $0) == nil && learned[$0] == nil }
-        let reports = gone.sorted().prefix(WireLimits.asks).map { DoubtReport(replica: $0, doubt: .refused) }
+    func linkOpened(to peer: Peer, now: Instant) {
+        let missed = refusedAt.filter {
+            now - $1 <= settings.closeGrace || own.replica(hash: $0) == nil && learned[$0] == nil
+        }
+        let reports = missed.keys.sorted().prefix(WireLimits.asks).map { DoubtReport(replica: $0, doubt: .refused) }
         if !reports.isEmpty { context.send(.doubts(.init(reports: reports)), to: peer) }
     }
 
