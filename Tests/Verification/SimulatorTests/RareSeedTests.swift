@@ -75,6 +75,8 @@ struct RareSeedTests {
         (184_000_076, .protect, nil),
         // A master of an older term takes the id of a dead copy.
         (184_000_190, .protect, 620),
+        // The network holds back the last heartbeat of a hung slave, which then loses power.
+        (185_000_409, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

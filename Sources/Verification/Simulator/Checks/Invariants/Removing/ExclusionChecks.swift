@@ -126,9 +126,18 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
             watch.time - stopped > silence + Self.slack
                 + (broker.deniesProbes ? max(broker.timeout * 5 / 8, .seconds(34)).wholeNanoseconds : 0),
             // A heartbeat that the network held back counts from its arrival, and a frozen clock makes evidence look newer.
-            watch.lastHeard(of: broker.index, except: -1) ?? 0 <= stopped, !watch.wasAnyFrozen(since: stopped)
+            watch.lastHeard(of: broker.index, except: -1) ?? 0 <= lastActivity(of: broker, until: stopped),
+            !watch.wasAnyFrozen(since: stopped)
         else { return nil }
         return stopped
+    }
+
+    /// A broker that ends during a pause has sent nothing since that began.
+    private func lastActivity(of broker: SimulatedBroker, until stopped: Int64) -> Int64 {
+        let (truth, host) = (watch.cluster.truth!, broker.host.index)
+        let (paused, resumed) = (truth.pausedAt[host], truth.resumedAt[host])
+        return broker.startedAt < paused && paused <= stopped && (resumed < paused || resumed >= stopped)
+            ? paused : stopped
     }
 
     private func checkCopies(from node: SimulatedNode, _ cluster: Cluster) -> String? {
