@@ -16,8 +16,8 @@ import Testing
         var output = ""
         let isMet = try poll(within: .seconds(90), every: .milliseconds(300)) {
             let explain = try run("explain", broker)
-            output = explain.output
-            let lines = output.split(separator: "\n").filter { $0.hasPrefix("  ns-") }
+            output = "\(explain)"
+            let lines = explain.output.split(separator: "\n").filter { $0.hasPrefix("  ns-") }
             return explain.status == .exit(status) && lines.count { $0.contains(text) } == 3
         }
         try #require(isMet, "\(output)")

@@ -114,6 +114,7 @@ package struct Gossip: ~Copyable {
             learned.prune(witnesses.reports(at: now))
             contact = findContact(tables, now: now)
             advanceWarmUp(now: now)
+            consultations.reportDecidedRefusals(now: now)
             periods += 1
             if periods.isMultiple(of: Self.prunePeriods) { prune(now: now) }
         }

@@ -1,8 +1,8 @@
 // Carries the failure detector's evidence between nodes, and decides nothing. Doubts are sent at once. Answers to probes are
 // requested, as heartbeats are (rule R2), and only for the brokers that the detector asks about.
 //
-// A peer that is paused or disconnected misses a doubt. So each new link gets the refusals of brokers that have left, and
-// those that are still being judged.
+// A peer that is paused or disconnected misses a doubt. So each new link gets the refusals of brokers that have left, or
+// leave just afterwards.
 // A node that starts can get them before another peer hands it the broker, so it keeps them for that.
 
 import Basics
@@ -14,6 +14,8 @@ final class Consultations: GossipPart {
         var rounds: [Round] = []
         /// When the peer reported the refusal of each replica that this node did not know.
         var earlyRefusals: [UInt64: Instant] = [:]
+        /// The replicas whose refusal was still being judged when the link opened.
+        var undecided: [UInt64] = []
     }
 
     let context: GossipContext
@@ -39,10 +41,26 @@ final class Consultations: GossipPart {
     func linkClosed(_ peer: Peer) { links.reset(peer) }
 
     func linkOpened(to peer: Peer, now: Instant) {
-        let missed = refusedAt.filter {
-            now - $1 <= settings.closeGrace || own.replica(hash: $0) == nil && learned[$0] == nil
+        links[peer].undecided = refusedAt.filter { !hasLeft($0.key) && now - $0.value <= settings.closeGrace }.map(
+            \.key)
+        report(refusedAt.keys.filter(hasLeft), to: peer)
+    }
+
+    /// Call it once a period. A refusal of a broker that stays is not reported, because a firewall may be its cause.
+    func reportDecidedRefusals(now: Instant) {
+        for peer in peers where !links[peer].undecided.isEmpty {
+            let refused = links[peer].undecided.filter { refusedAt[$0] != nil }
+            report(refused.filter(hasLeft), to: peer)
+            links[peer].undecided = refused.filter {
+                !hasLeft($0) && now - (refusedAt[$0] ?? now) <= settings.closeGrace * 2
+            }
         }
-        let reports = missed.keys.sorted().prefix(WireLimits.asks).map { DoubtReport(replica: $0, doubt: .refused) }
+    }
+
+    private func hasLeft(_ replica: UInt64) -> Bool { own.replica(hash: replica) == nil && learned[replica] == nil }
+
+    private func report(_ refused: [UInt64], to peer: Peer) {
+        let reports = refused.sorted().prefix(WireLimits.asks).map { DoubtReport(replica: $0, doubt: .refused) }
         if !reports.isEmpty { context.send(.doubts(.init(reports: reports)), to: peer) }
     }
 

@@ -149,8 +149,8 @@ struct LearnedImage {
         for topic in tables.topics(of: group, outside: named).sorted() { tables.removeQueues(of: group, from: topic) }
     }
 
-    /// Ends the wipe that another peer has handed over, and gives its topics the image's permissions.
-    func liftWipe(of group: GroupID, _ tables: inout RouteTables) {
+    /// Ends the wipe that another peer has handed over, and gives its topics the image's permissions. Returns whether there was one.
+    func liftWipe(of group: GroupID, _ tables: inout RouteTables) -> Bool {
         let wiped = PermissionOrder.endInheritedWipe(of: group, &tables)
         for (name, value) in topics {
             guard let topic = name.withBytes({ tables.topic(named: $0) }), wiped.contains(topic),
@@ -159,6 +159,7 @@ struct LearnedImage {
             entry.permission = value.permission
             tables.put(entry, in: topic)
         }
+        return !wiped.isEmpty
     }
 }
 
