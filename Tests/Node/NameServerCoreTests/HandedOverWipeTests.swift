@@ -41,6 +41,18 @@ struct HandedOverWipeTests {
         #expect(permission(at: node) == 4)
     }
 
+    /// A broker's `brokerPermission` changes its topics under the same DataVersion.
+    @Test func aSourceThatMissedAChangeLeavesNoWritableQueues() {
+        let readOnly = Registration().with { $0.topics = $0.topics.map { Registration.topic($0.topicName, perm: 4) } }
+        let (node, current) = (CoreNode.protecting(), CoreNode.protecting())
+        current.register(readOnly)
+        wipe(at: current)
+        node.takeHandover(from: current)
+        node.takeHandover(from: source(isWiped: false), isFirst: false)
+        node.register(readOnly)
+        #expect(permission(at: node) == 4 && node.core.wipedBrokers.isEmpty)
+    }
+
     @Test func anIncrementLeavesTheOtherTopicsWiped() {
         let node = CoreNode.protecting()
         node.takeHandover(from: source(isWiped: true))

@@ -2,8 +2,7 @@
 // requested, as heartbeats are (rule R2), and only for the brokers that the detector asks about.
 //
 // A peer that is paused or disconnected misses a doubt. So each new link gets the refusals of brokers that have left, or
-// leave just afterwards.
-// A node that starts can get them before another peer hands it the broker, so it keeps them for that.
+// leave just afterwards. A node that starts can get them before another peer hands it the broker, so it keeps them for that.
 
 import Basics
 

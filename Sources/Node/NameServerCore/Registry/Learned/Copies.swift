@@ -7,7 +7,7 @@ struct Copies {
         var replica: LearnedReplica
         /// The topics that request 216 has deleted, each with the time until which a peer may still report it.
         var deletions: [String: Instant] = [:]
-        var hasClosed = false
+        var isVersionVoid = false
     }
 
     private var copies: [LiveID: Copy] = [:]
@@ -29,11 +29,11 @@ struct Copies {
         }
     }
 
-    /// A connection of the broker has closed, here or at a peer. So its first registration here counts as a new DataVersion, even
-    /// if a later image has come meanwhile.
-    mutating func noteClose(of id: LiveID) { copies[id]?.hasClosed = true }
+    /// Makes the broker's first registration here count as a new DataVersion, even if a later image comes meanwhile. That is due
+    /// after its connection has closed, here or at a peer, and after a peer has lifted its wipe.
+    mutating func voidVersion(of id: LiveID) { copies[id]?.isVersionVoid = true }
 
-    func hasClosed(_ id: LiveID) -> Bool { copies[id]?.hasClosed == true }
+    func isVersionVoid(_ id: LiveID) -> Bool { copies[id]?.isVersionVoid == true }
 
     // MARK: Deleted topics
     //
