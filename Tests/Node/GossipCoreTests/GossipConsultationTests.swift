@@ -57,6 +57,23 @@ import Testing
         #expect(cluster.nodes.map(\.evidence.count) == [2_499, 2_499])
     }
 
+    @Test(arguments: [false, true]) func aRefusalJustBeforeANewLinkIsSentOnlyIfTheBrokerLeaves(leaves: Bool) {
+        let cluster = cluster()
+        let (a, b) = (cluster["a"], cluster["b"])
+        cluster.cut = ["a>b", "b>a"]
+        cluster.run(.seconds(15))
+        cluster.cut = []
+        for _ in 0..<150 where a.core.peers[0].link == nil {
+            consult(cluster, .refused)
+            cluster.run(.milliseconds(100))
+        }
+        cluster.run(.milliseconds(500))
+        #expect(a.core.peers[0].link != nil && b.evidence.isEmpty)
+        if leaves { cluster.leave(1, at: a, .connectionClosed) }
+        cluster.run(.seconds(5))
+        #expect(b.evidence.map(\.evidence).contains(.doubt(.refused)) == leaves)
+    }
+
     @Test(arguments: [false, true]) func aRefusalIsSentAgainOnANewLink(hasReturned: Bool) {
         let cluster = cluster()
         let (a, b) = (cluster["a"], cluster["b"])
