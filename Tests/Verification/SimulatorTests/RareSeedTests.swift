@@ -77,6 +77,10 @@ struct RareSeedTests {
         (184_000_190, .protect, 620),
         // The network holds back the last heartbeat of a hung slave, which then loses power.
         (185_000_409, .protect, nil),
+        // A master that is wiped at one node hangs after it has registered a single topic.
+        (186_000_569, .protect, nil),
+        // A node's clock stands still just after a peer's start.
+        (187_000_252, .replicate, nil),
     ]
 
     @Test(.slow, arguments: runs)

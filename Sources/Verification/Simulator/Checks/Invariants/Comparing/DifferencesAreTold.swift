@@ -26,10 +26,10 @@ final class DifferencesAreTold: GossipCheck, Invariant {
         else { return nil }
         // Until brokers can have come to a node that has started, it is no news that it lacks them.
         let filling = (cluster.options.heartbeat * 7 / 6).wholeNanoseconds
-        guard
-            cluster.nodes.allSatisfy({ ($0.host.now - $0.startedByItsClock).wholeNanoseconds > filling + Self.patience }
-            )
-        else { return nil }
+        // Each node measures that time by its own clock, also for its peers.
+        let lastStart = cluster.nodes.map(\.startedAt).max() ?? 0
+        let frozen = cluster.nodes.map { cluster.truth.frozenTime(of: $0.host, since: lastStart) }.max() ?? 0
+        guard watch.time - lastStart - frozen > filling + Self.patience else { return nil }
         // The watch may see a lost link up to a second late.
         guard cluster.nodes.allSatisfy(\.isConnectedToAllPeers) else { return nil }
         nextLook = watch.time + Self.pause
@@ -85,6 +85,8 @@ final class DifferencesAreTold: GossipCheck, Invariant {
         // Where slaves act, nodes take the permission away by themselves.
         let differing = watch.cluster.brokers.first { broker in
             guard areAlike, broker.replica.id == 0, broker.identity.enableActingMaster != true else { return false }
+            // Gossip compares only the topics of the present registration, which may be an increment of a broker that has hung since.
+            guard node.heardRegistration(of: broker.replica)?.topics[broker.ownTopic] != nil else { return false }
             let permissions = [node, other].map {
                 $0.node?.inspectTables { $0.inspectPermission(broker.ownTopic, at: broker.replica.name) }
             }
