@@ -11,8 +11,8 @@ extension Gossip {
     ) {
         switch change {
         case .registered(let replica): registered(replica, tables, now: now)
-        case .removed(let replica, _, let cause):
-            if let old = own[replica] { removed(old, cause, now: now) }
+        case .removed(let replica, let identity, let cause):
+            if let old = own[replica] { removed(old, identity, cause, now: now) }
         case .saidGoodbye(let identity):
             saidGoodbye(identity, now: now)
         case .administered: own.readDigests(tables)
@@ -42,7 +42,9 @@ extension Gossip {
         consultations.registered(hash)
     }
 
-    private func removed(_ old: FirstHandSet.Replica, _ cause: FirstHandRemoval, now: Instant) {
+    private func removed(
+        _ old: FirstHandSet.Replica, _ identity: ReplicaIdentity, _ cause: FirstHandRemoval, now: Instant
+    ) {
         forget(old, now: now)
         switch cause {
         case .unregistered: witnesses.unregistered(old.hash, timeout: old.timeout, now: now)
@@ -51,6 +53,11 @@ extension Gossip {
             // The last heartbeat of an expired replica is a timeout old. That of the others may have just arrived.
             let last = cause == .expired ? now + (.zero - old.timeout) : now
             witnesses.setFloor(of: old.hash, at: last, timeout: old.timeout, now: now)
+            guard cause == .connectionClosed, identity.id != 0 else { return }
+            // After an election, a peer may have the same dead process as its group's master.
+            var master = identity
+            master.id = 0
+            witnesses.setFloor(of: context.settings.hash.replica(master), at: last, timeout: old.timeout, now: now)
         }
     }
 

@@ -81,6 +81,8 @@ struct RareSeedTests {
         (186_000_569, .protect, nil),
         // A node's clock stands still just after a peer's start.
         (187_000_252, .replicate, nil),
+        // A slave is killed, and a peer still has it as the master.
+        (187_000_233, .replicate, nil),
     ]
 
     @Test(.slow, arguments: runs)
