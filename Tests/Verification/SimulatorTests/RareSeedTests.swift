@@ -49,7 +49,7 @@ struct RareSeedTests {
         (170_000_399, .protect, 1_020),
         // One peer reports a kill to a starting node, just before another hands it the broker.
         (176_000_078, .replicate, nil),
-        // A node's clock stands still while a master's former connection is open.
+        // A node's clock pauses while a master's former connection is open.
         (178_000_028, .replicate, 560),
         // A master's older connection is still ignored after a copy has replaced its entry.
         (178_000_216, .replicate, 340),
@@ -79,7 +79,7 @@ struct RareSeedTests {
         (185_000_409, .protect, nil),
         // A master that is wiped at one node hangs after it has registered a single topic.
         (186_000_569, .protect, nil),
-        // A node's clock stands still just after a peer's start.
+        // A node's clock pauses just after a peer's start.
         (187_000_252, .replicate, nil),
         // A slave is killed, and a peer still has it as the master.
         (187_000_233, .replicate, nil),
