@@ -38,7 +38,8 @@ struct ReceivedImages {
     /// The topics that every image has had; nil before the first one.
     fileprivate var inAll: Set<String>?
     fileprivate var stale: Set<String> = []
-    fileprivate var versions: Set<DataVersion> = []
+    /// The DataVersions of the images, and those that increments have led to, each with the topics of these increments.
+    fileprivate var versions: [DataVersion: Set<String>] = [:]
 
     /// Whether an image may have removed the topic from the group.
     func mayHaveRemoved(_ topic: String) -> Bool { inAll?.contains(topic) == false }
@@ -53,9 +54,9 @@ extension BrokerGroup {
         topics[topic] == nil || images?.mayHaveRemoved(topic) == true && !isNamedByMaster(topic)
     }
 
-    /// Whether a replica still has the DataVersion of an image. What an operator had changed of its queues then lasts.
-    func hasVersion(of images: ReceivedImages?) -> Bool {
-        live.values.contains { images?.versions.contains($0.version) == true }
+    /// Whether a replica has not registered the topic under a new DataVersion since an image. An operator's change then lasts.
+    func mayKeepEdit(of topic: String, in images: ReceivedImages?) -> Bool {
+        live.values.contains { images?.versions[$0.version]?.contains(topic) == false }
     }
 }
 
@@ -71,9 +72,18 @@ extension NameServerModel {
         let topics = image.extra.union(image.registered.keys)
         if broker.id == 0 || !topics.isEmpty { known.inAll = known.inAll?.intersection(topics) ?? topics }
         known.stale.formUnion(image.stale)
-        known.versions.insert(image.version)
+        known.versions[image.version] = []
         images[broker.name] = known
         for topic in image.registered.keys { note(broker.name, holds: topic) }
+    }
+
+    /// Call it before a registration is applied. An increment brings a new DataVersion, but changes only its own topic.
+    mutating func noteIncrement(_ new: Registration) {
+        guard new.table.topics.count == 1, let known = images[new.name]?.versions, known[new.table.version] == nil
+        else { return }
+        let former = withGroup(new.name) { $0.all.compactMap { $0.live[new.place]?.version } }
+        guard let changed = former.lazy.compactMap({ known[$0] }).first else { return }
+        images[new.name]?.versions[new.table.version] = changed.union(new.table.topics.map(\.name))
     }
 
     /// The copy that has a broker's id in its group.

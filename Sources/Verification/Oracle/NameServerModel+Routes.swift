@@ -215,7 +215,7 @@ extension NameServerModel {
                 [said.queues, said.undrained.queues].contains { queues in
                     guard let queues, let rules,
                         rules.allows(leftover: queues, of: topic, in: group)
-                            || group.hasVersion(of: images) && rules.allows(edited: queues, of: topic)
+                            || group.mayKeepEdit(of: topic, in: images) && rules.allows(edited: queues, of: topic)
                     else { return false }
                     var group = group
                     (group.topics[topic], group.mappings[topic]) = (queues, said.mapping)
@@ -228,7 +228,9 @@ extension NameServerModel {
             } byHearsay: { group, rules in
                 var group = group
                 // What request 217 has done to a copy also lasts while gossip changes the group's replicas.
-                if let queues = said.queues, group.hasVersion(of: images), rules.allows(edited: queues, of: topic) {
+                if let queues = said.queues, group.mayKeepEdit(of: topic, in: images),
+                    rules.allows(edited: queues, of: topic)
+                {
                     group.topics[topic] = queues
                 }
                 return zone != nil && said.queues == nil || rules.allows(said, of: name, topic, instead: group, at: now)

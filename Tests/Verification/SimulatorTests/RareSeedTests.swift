@@ -83,6 +83,10 @@ struct RareSeedTests {
         (187_000_252, .replicate, nil),
         // A slave is killed, and a peer still has it as the master.
         (187_000_233, .replicate, nil),
+        // A permission that request 217 has set at the source of a handover outlasts an increment of another topic.
+        (188_000_352, .replicate, 640),
+        // The only peer that has a killed master keeps a half-open connection to it, and reports the kill when that closes.
+        (188_000_505, .replicate, nil),
     ]
 
     @Test(.slow, arguments: runs)

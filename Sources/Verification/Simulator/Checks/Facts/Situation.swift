@@ -71,9 +71,10 @@ struct Situation {
             let peer = cluster.truth.wire[$0, broker]
             return $0 !== node && (peer.registeredAt ?? peer.answeredAt) != nil && !peer.isRegistrationOpen
         }
-        let reportedAt =
-            wire.refusalReportedAt ?? 0 > killed
-            ? killed : reporters.compactMap { reachesNode($0, since: killed) }.min()
+        let reports = reporters.compactMap { peer in
+            reachesNode(peer, since: killed).map { max($0, cluster.truth.wire[peer, broker].registrationClosedAt) }
+        }
+        let reportedAt = (reports + [wire.killReportedAt].compactMap { $0 }.filter { $0 > killed }).min()
         let isReported =
             cluster.options.mode >= .protect && broker.downSince == killed && !reporters.isEmpty && reportedAt != nil
             && wire.registeredID ?? broker.brokerID == broker.brokerID

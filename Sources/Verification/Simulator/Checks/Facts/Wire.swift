@@ -18,6 +18,8 @@ final class Wire {
         var registrationClosedAt: Int64 = 0
         /// A peer's last report of a refusal that a node without a registration connection has really had.
         var refusalReportedAt: Int64?
+        /// The first such report since the broker's process last ended.
+        var killReportedAt: Int64?
         /// When the broker's port last refused or closed a probe while the node had no registration connection.
         var rejectedAt: Int64?
         /// The broker's last registration, and its id there or in a later copy.
@@ -219,6 +221,9 @@ final class Wire {
             if kind == .doubts, case .doubts(let doubts)? = try? GossipMessage.decode(frame) {
                 for broker in doubts.reports.compactMap({ $0.doubt == .refused ? refusing[$0.replica] : nil }) {
                     contacts[node][broker, default: Contact()].refusalReportedAt = cluster.world.time
+                    if contacts[node][broker]?.killReportedAt ?? 0 <= cluster.allBrokers[broker].endedAt ?? .min {
+                        contacts[node][broker]?.killReportedAt = cluster.world.time
+                    }
                     onRefusalReport?(cluster.allBrokers[broker], cluster.nodes[node])
                 }
             }
