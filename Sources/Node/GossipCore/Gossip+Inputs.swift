@@ -52,12 +52,9 @@ extension Gossip {
         case .expired, .connectionClosed, .conflict:
             // The last heartbeat of an expired replica is a timeout old. That of the others may have just arrived.
             let last = cause == .expired ? now + (.zero - old.timeout) : now
-            witnesses.setFloor(of: old.hash, at: last, timeout: old.timeout, now: now)
-            guard cause == .connectionClosed, identity.id != 0 else { return }
-            // After an election, a peer may have the same dead process as its group's master.
-            var master = identity
-            master.id = 0
-            witnesses.setFloor(of: context.settings.hash.replica(master), at: last, timeout: old.timeout, now: now)
+            for replica in cause == .connectionClosed ? settings.hash.process(of: identity) : [old.hash] {
+                witnesses.setFloor(of: replica, at: last, timeout: old.timeout, now: now)
+            }
         }
     }
 
@@ -97,8 +94,10 @@ extension Gossip {
 
     /// The failure detector found a learned broker dead. Only a later heartbeat lets this node learn it again.
     package mutating func learnedDied(_ identity: ReplicaIdentity, now: Instant) {
-        let replica = settings.hash.replica(identity)
-        witnesses.setFloor(of: replica, at: now, timeout: learned[replica]?.timeout ?? settings.expiry, now: now)
+        let timeout = learned[settings.hash.replica(identity)]?.timeout ?? settings.expiry
+        for replica in settings.hash.process(of: identity) {
+            witnesses.setFloor(of: replica, at: now, timeout: timeout, now: now)
+        }
         learnedRemoved(identity, now: now)
     }
 
@@ -144,7 +143,7 @@ extension Gossip {
 
     /// Asks the peers when a replica last answered them. A doubt is passed on first.
     package mutating func consult(about replica: ReplicaIdentity, doubt: Doubt?, now: Instant) {
-        consultations.ask(about: settings.hash.replica(replica), doubt: doubt, now: now)
+        consultations.ask(about: replica, doubt: doubt, now: now)
     }
 
     /// This node did not run for `span`, while its clock did. Until it has read its sockets, it reports what it receives as that

@@ -94,8 +94,8 @@ final class CoreCluster {
     }
 
     func leave(_ broker: Int, at node: CoreNode, _ cause: FirstHandRemoval) {
-        guard node.tables.rows.removeValue(forKey: UInt32(broker)) != nil else { return }
-        tell(.removed(ReplicaToken(number: UInt32(broker)), Self.identity(broker), cause), node)
+        guard let row = node.tables.rows.removeValue(forKey: UInt32(broker)) else { return }
+        tell(.removed(ReplicaToken(number: UInt32(broker)), row.summary.identity, cause), node)
     }
 
     // MARK: Operators

@@ -87,4 +87,19 @@ import Testing
         cluster.run(.seconds(15))
         #expect(b.evidence.map(\.evidence).contains(.doubt(.refused)) == !hasReturned)
     }
+
+    @Test(arguments: [false, true]) func theRefusalOfASlaveReachesAPeerThatHasItAsMaster(isCutMeanwhile: Bool) {
+        let cluster = cluster()
+        let a = cluster["a"]
+        var slave = broker
+        slave.id = 1
+        if isCutMeanwhile { cluster.cut = ["a>b", "b>a"] }
+        cluster.register(1, at: a, as: slave)
+        cluster.run(.seconds(15))
+        cluster.input(a) { $0.consult(about: slave, doubt: .refused, now: cluster.clock(a)) }
+        cluster.leave(1, at: a, .connectionClosed)
+        cluster.cut = []
+        cluster.run(.seconds(15))
+        #expect(cluster["b"].evidence.map(\.evidence).contains(.doubt(.refused)))
+    }
 }

@@ -145,6 +145,30 @@ struct GossipReplacementTests {
         #expect(cluster.run(until: { a.learned[new] != nil }, limit: .seconds(6)))
     }
 
+    @Test("a killed slave does not return as the master that a peer reports only afterwards", arguments: [true, false])
+    func formerMaster(isFirstHand: Bool) {
+        let (cluster, a, b, c) = start(.replicate, at: "c")
+        let slave = replica(id: 1, host: 1)
+        cluster.cut = ["a>c", "c>a", "b>c", "c>b"]
+        a.learned = [:]
+        cluster.restart(a, incarnation: 9, ready: true)
+        cluster.run(.seconds(15))
+        cluster.register(1, at: isFirstHand ? a : b, as: slave)
+        cluster.register(1, at: c)
+        cluster.run(.seconds(10))
+        if isFirstHand {
+            cluster.leave(1, at: a, .connectionClosed)
+        } else {
+            #expect(Array(a.learned.keys) == [slave])
+            cluster.input(a) { $0.learnedDied(slave, now: cluster.clock(a)) }
+            a.learned = [:]
+        }
+        cluster.cut = []
+        #expect(!cluster.run(until: { !a.learned.isEmpty }, limit: .seconds(40)))
+        cluster.register(1, at: c)
+        #expect(cluster.run(until: { a.learned[master] != nil }, limit: .seconds(6)))
+    }
+
     @Test("a refused copy leaves the former one with its evidence", arguments: modes)
     func refusedUpdate(mode: GossipMode) {
         let (cluster, a, b, c) = start(mode, at: "bc")

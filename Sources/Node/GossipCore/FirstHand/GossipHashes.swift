@@ -17,6 +17,13 @@ extension KeyedHash {
         return hash(bytes.bytes)
     }
 
+    /// The replicas that are dead if this one's process has ended. A node that has missed an election has a slave as the master.
+    func process(of identity: ReplicaIdentity) -> [UInt64] {
+        var master = identity
+        master.id = 0
+        return identity.id == 0 ? [replica(identity)] : [replica(identity), replica(master)]
+    }
+
     /// One state of a replica: what the sketch holds.
     package func item(replica: UInt64, registration: UInt64) -> UInt64 { pair(replica, registration) }
 

@@ -17,6 +17,12 @@ final class Consultations: GossipPart {
         var undecided: [UInt64] = []
     }
 
+    private struct Refusal {
+        let time: Instant
+        /// The hashes by which peers may know the process that has refused.
+        let names: [UInt64]
+    }
+
     let context: GossipContext
     /// When `send` is due.
     private(set) var sendAt = Instant.distantFuture
@@ -26,8 +32,8 @@ final class Consultations: GossipPart {
     private(set) var answers: [UInt64: [String: Instant]] = [:]
     private var doubts: [DoubtReport] = []
     private var questions: Set<UInt64> = []
-    /// When each replica's port last refused this node.
-    private var refusedAt: [UInt64: Instant] = [:]
+    /// By replica, the last probe of this node that its port has refused.
+    private var refusals: [UInt64: Refusal] = [:]
     private let clocks: Clocks
     private let learned: LearnedBrokers
     private let witnesses: Witnesses
@@ -40,18 +46,18 @@ final class Consultations: GossipPart {
     func linkClosed(_ peer: Peer) { links.reset(peer) }
 
     func linkOpened(to peer: Peer, now: Instant) {
-        links[peer].undecided = refusedAt.filter { !hasLeft($0.key) && now - $0.value <= settings.closeGrace }.map(
-            \.key)
-        report(refusedAt.keys.filter(hasLeft), to: peer)
+        let recent = refusals.filter { now - $0.value.time <= settings.closeGrace }
+        links[peer].undecided = recent.keys.filter { !hasLeft($0) }
+        report(refusals.keys.filter(hasLeft), to: peer)
     }
 
     /// Call it once a period. A refusal of a broker that stays is not reported, because a firewall may be its cause.
     func reportDecidedRefusals(now: Instant) {
         for peer in peers where !links[peer].undecided.isEmpty {
-            let refused = links[peer].undecided.filter { refusedAt[$0] != nil }
+            let refused = links[peer].undecided.filter { refusals[$0] != nil }
             report(refused.filter(hasLeft), to: peer)
             links[peer].undecided = refused.filter {
-                !hasLeft($0) && now - (refusedAt[$0] ?? now) <= settings.closeGrace * 2
+                !hasLeft($0) && now - (refusals[$0]?.time ?? now) <= settings.closeGrace * 2
             }
         }
     }
@@ -59,12 +65,13 @@ final class Consultations: GossipPart {
     private func hasLeft(_ replica: UInt64) -> Bool { own.replica(hash: replica) == nil && learned[replica] == nil }
 
     private func report(_ refused: [UInt64], to peer: Peer) {
-        let reports = refused.sorted().prefix(WireLimits.asks).map { DoubtReport(replica: $0, doubt: .refused) }
+        let names = Set(refused.flatMap { refusals[$0]?.names ?? [] }).filter(hasLeft)
+        let reports = names.sorted().prefix(WireLimits.asks).map { DoubtReport(replica: $0, doubt: .refused) }
         if !reports.isEmpty { context.send(.doubts(.init(reports: reports)), to: peer) }
     }
 
     /// The replica has registered here.
-    func registered(_ replica: UInt64) { if !refusedAt.isEmpty { refusedAt[replica] = nil } }
+    func registered(_ replica: UInt64) { if !refusals.isEmpty { refusals[replica] = nil } }
 
     /// The registry has admitted a copy of the replica.
     func copyAdmitted(_ replica: UInt64, now: Instant) {
@@ -87,20 +94,24 @@ final class Consultations: GossipPart {
         for peer in peers {
             links[peer].earlyRefusals = links[peer].earlyRefusals.filter { isRecent($1, now: instant) }
         }
-        refusedAt = refusedAt.filter { $0.value + GossipLimits.refusalReports >= instant }
+        refusals = refusals.filter { $0.value.time + GossipLimits.refusalReports >= instant }
     }
 
     /// A switch of keys has made all hashes invalid.
     func removeAll() {
-        (doubts, questions, askedAt, answers, refusedAt, sendAt) = ([], [], [:], [:], [:], .distantFuture)
+        (doubts, questions, askedAt, answers, refusals, sendAt) = ([], [], [:], [:], [:], .distantFuture)
     }
 
-    func ask(about replica: UInt64, doubt: Doubt?, now: Instant) {
+    func ask(about identity: ReplicaIdentity, doubt: Doubt?, now: Instant) {
+        let replica = settings.hash.replica(identity)
         if let doubt {
-            doubts.append(DoubtReport(replica: replica, doubt: doubt))
+            let names = doubt == .refused ? settings.hash.process(of: identity) : [replica]
+            doubts += names.map { DoubtReport(replica: $0, doubt: doubt) }
             passConnection(of: replica)
+            if doubt == .refused, refusals.count < GossipLimits.departures {
+                refusals[replica] = Refusal(time: now, names: names)
+            }
         }
-        if doubt == .refused, refusedAt.count < GossipLimits.departures { refusedAt[replica] = now }
         questions.insert(replica)
         askedAt[replica] = now
         // Questions without a doubt can wait for others to share their frame.

@@ -65,7 +65,7 @@ struct Situation {
         // peers stop probing a broker that unregisters.
         let recovery = IntendedDifference.recovery.wholeNanoseconds
         let portWorked = max(wire.readAt, lastHeartbeat) < (wire.answeredAt ?? 0) + recovery
-        // A report names the broker's last id, which this node may have missed. It needs a peer that has had contact with the
+        // A report names the broker by its last id and as a master. It needs a peer that has had contact with the
         // broker, whose registration connection is not open, and that reaches this node.
         let reporters = cluster.nodes.filter {
             let peer = cluster.truth.wire[$0, broker]
@@ -77,7 +77,7 @@ struct Situation {
         let reportedAt = (reports + [wire.killReportedAt].compactMap { $0 }.filter { $0 > killed }).min()
         let isReported =
             cluster.options.mode >= .protect && broker.downSince == killed && !reporters.isEmpty && reportedAt != nil
-            && wire.registeredID ?? broker.brokerID == broker.brokerID
+            && [0, broker.brokerID].contains(wire.registeredID ?? 0)
         // A refusal counts only once the registration connection has closed.
         let isShown = (portWorked || isReported) && !wire.isRegistrationOpen && !broker.deniesProbes
         // A node closes the connection as it removes the broker, and `Wire` gets that close only with the next event.
