@@ -87,6 +87,8 @@ struct RareSeedTests {
         (188_000_352, .replicate, 640),
         // The only peer that has a killed master keeps a half-open connection to it, and reports the kill when that closes.
         (188_000_505, .replicate, nil),
+        // The network holds back a broker's answer until after its power loss, and its host decides whether it is an outage.
+        (190_000_334, .protect, 1_000),
     ]
 
     @Test(.slow, arguments: runs)

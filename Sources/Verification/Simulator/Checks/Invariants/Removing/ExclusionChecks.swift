@@ -207,10 +207,10 @@ final class OutageChecks: Invariant {
             func isPortSilent(_ address: String) -> Bool {
                 guard let broker = cluster.allBrokers.first(where: { $0.listens && $0.replica.address == address })
                 else { return false }
-                let contact = cluster.truth.wire[node, broker]
-                // An answer is dated when its probe was sent, which is long before on a slow link.
-                return cluster.world.time - (contact.answeredAt ?? 0) >= suspect.wholeNanoseconds
-                    || !cluster.world.isSound(node.host, broker.host)
+                let answeredAt = cluster.truth.wire[node, broker].answeredAt ?? 0
+                // An answer is dated when its probe was sent, which is long before if it came over a slow link.
+                return cluster.world.time - answeredAt >= suspect.wholeNanoseconds
+                    || answeredAt <= cluster.world.soundSince(node.host, broker.host) ?? .max
             }
             let withoutSign = cluster.allBrokers.compactMap { broker in
                 let contact = cluster.truth.wire[node, broker]
