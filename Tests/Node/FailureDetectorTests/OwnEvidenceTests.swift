@@ -26,7 +26,7 @@ import Testing
     private func learn(_ bench: Bench, target: ProbeTarget? = target, isAdded: Bool = false) {
         bench.learn(Self.learned)
         bench.handle(.broker(Self.learned, .portWitnessed))
-        if isAdded { bench.handle(.broker(Self.learned, .portSilent(since: .never))) }
+        bench.handle(.broker(Self.learned, .portSilent(since: isAdded ? .never : bench.now)))
         bench.handle(.broker(Self.learned, .target(target)))
     }
 
@@ -119,6 +119,33 @@ import Testing
         // A light heartbeat is evidence too.
         bench.handle(.heartbeat(Self.learned, overdueAfter: Bench.overdue))
         #expect(bench.detector.isDrained(Self.learned) == false)
+    }
+
+    /// The broker is handed over without a probe target, and a later copy has one.
+    @Test(arguments: [(1, 11.0), (35, 37.5)]) func aLaterWitnessOnlyShortensTheWait(after: Int, drainedAt: Double) {
+        let bench = bench()
+        bench.learn(Self.learned)
+        bench.handle(.broker(Self.learned, .handedOver(overdueAt: bench.now + .seconds(37.5))))
+        bench.handle(.broker(Self.learned, .target(nil)))
+        bench.wait(.seconds(after))
+        bench.handle(.broker(Self.learned, .portWitnessed))
+        bench.handle(.broker(Self.learned, .target(Self.target)))
+        bench.wait(.seconds(drainedAt) - .seconds(after) - .milliseconds(1))
+        #expect(bench.detector.isDrained(Self.learned) == false)
+        bench.wait(.milliseconds(1))
+        #expect(bench.detector.isDrained(Self.learned) == true)
+    }
+
+    @Test func aSilentBrokerThatReturnsAtAPeerIsDrainedUntilItAnswersHere() {
+        let bench = bench()
+        bench.learn(Self.learned)
+        bench.handle(.broker(Self.learned, .silentAtPeer(since: bench.now + .seconds(-17))))
+        bench.handle(.broker(Self.learned, .portSilent(since: bench.now)))
+        bench.handle(.broker(Self.learned, .handedOver(overdueAt: bench.now + .seconds(37.5))))
+        bench.handle(.broker(Self.learned, .target(Self.target)))
+        bench.wait(.seconds(12))
+        bench.handle(.broker(Self.learned, .portWitnessed))
+        #expect(bench.detector.isDrained(Self.learned) == true)
     }
 
     @Test func anAddedBrokerIsDrainedUntilItAnswers() {

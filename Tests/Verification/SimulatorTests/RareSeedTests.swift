@@ -89,6 +89,8 @@ struct RareSeedTests {
         (188_000_505, .replicate, nil),
         // The network holds back a broker's answer until after its power loss, and its host decides whether it is an outage.
         (190_000_334, .protect, 1_000),
+        // A master that was handed over as silent returns at a peer, and the node is cut off from it.
+        (192_000_559, .protect, 820),
     ]
 
     @Test(.slow, arguments: runs)
