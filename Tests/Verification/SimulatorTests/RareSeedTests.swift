@@ -91,6 +91,8 @@ struct RareSeedTests {
         (190_000_334, .protect, 1_000),
         // A master that was handed over as silent returns at a peer, and the node is cut off from it.
         (192_000_559, .protect, 820),
+        // The only broker of a node that is refused as a copy unregisters, and another one registers.
+        (193_000_224, .protect, 300),
     ]
 
     @Test(.slow, arguments: runs)
