@@ -93,6 +93,8 @@ struct RareSeedTests {
         (192_000_559, .protect, 820),
         // The only broker of a node that is refused as a copy unregisters, and another one registers.
         (193_000_224, .protect, 300),
+        // A node's pause keeps a broker for longer than the last heartbeat at a peer does.
+        (195_000_016, .protect, 430),
     ]
 
     @Test(.slow, arguments: runs)

@@ -23,8 +23,11 @@ final class Witnessed: GossipCheck, Invariant {
     /// A silent replica that is held is vouched for by the configured number of witnesses.
     private func unwitnessed(_ node: SimulatedNode, _ look: GossipWatch.Look, _ broker: Int) -> String? {
         guard let hearing = look.hearings[broker] else { return learnedUnwitnessed(node, look, broker) }
-        let now = node.host.now
-        guard now - hearing.lastHeard > hearing.timeout + .seconds(1) else { return nil }
+        let (now, silence) = (node.host.now, node.host.now - hearing.lastHeard)
+        guard silence > hearing.timeout + .seconds(1) else { return nil }
+        // The time for which the node was paused needs no witness. Invariant 3 limits it.
+        let paused = watch.cluster.truth.pausedTime(of: node.host, since: watch.time - silence.wholeNanoseconds)
+        guard silence - .nanoseconds(paused) > hearing.timeout + .seconds(1) else { return nil }
         guard let wanted = node.node?.inspectGossip({ $0.settings.witnesses }), watch.holds(broker, at: node) else {
             return nil
         }
