@@ -95,6 +95,8 @@ struct RareSeedTests {
         (193_000_224, .protect, 300),
         // A node's pause keeps a broker for longer than the last heartbeat at a peer does.
         (195_000_016, .protect, 430),
+        // Request 217 or a wipe changes a copy, whose master then returns from a power loss with the same DataVersion.
+        (197_000_307, .replicate, nil), (197_000_401, .replicate, nil),
     ]
 
     @Test(.slow, arguments: runs)

@@ -174,6 +174,8 @@ struct Situation {
     private func hasEnded(_ command: Int64) -> Bool {
         if let left = cluster.truth.leftAt[broker.index], command < left, left < wire.registeredAt ?? 0 { return true }
         guard let (at, after) = wire.reconnection, at > wire.handedOverAt ?? 0 else { return false }
+        // A close from before the command cannot show that the broker of a later copy has restarted.
+        if wire.registrationClosedAt < command, after < wire.copiedAt ?? 0 { return false }
         return max(command, after) < broker.startedAt && broker.startedAt < at
             || command < after
     }
