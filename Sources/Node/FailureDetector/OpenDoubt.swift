@@ -102,8 +102,10 @@ struct OpenDoubt {
         // A peer's close alone shows nothing while this node's own connection is open.
         if observed.isConnected, !isRefusedAtAnyNode { return .survives }
         if processExists(observed, step) { return .survives }
-        // A firewall may reject the probes of a learned broker while it is still connected to a peer.
-        let isConnectedAtPeer = observed.isLearned && observed.isConnectedAtPeer && step.connectedPeers > 0
+        // A firewall may reject the probes of a learned broker while it is still connected to a peer. That peer must have
+        // answered since the doubt began, because one that is cut off cannot report a close.
+        let isConnectedAtPeer =
+            observed.isLearned && observed.isConnectedAtPeer && observed.connectionConfirmedAt >= since
         return isConnectedAtPeer || observed.connection.isListedByApache(at: step.now) ? .unreachable : .dead
     }
 

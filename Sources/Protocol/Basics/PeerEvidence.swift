@@ -18,6 +18,8 @@ package enum PeerEvidence: Hashable, Sendable {
     case doubt(Doubt, peer: Int = 0)
     /// Whether a connected peer has the registration connection of a learned broker. It is reported at each doubt.
     case connection(isOpen: Bool)
+    /// A peer that has that connection has answered a request which this node sent at that time.
+    case connectionConfirmed(askedAt: Instant)
 }
 
 /// What is silent about an unreachable broker. The names are values in JSON.

@@ -18,8 +18,15 @@ struct RefusedCopyTests {
         }
         bench.end(.refused)
         bench.handle(.broker(Self.learned, .peer(.connection(isOpen: isConnectedAtPeer))))
-        bench.wait(.seconds(6)) { bench.end(.refused) }
+        refuse(bench, for: .seconds(6), peerAnswers: isConnectedAtPeer)
         return bench
+    }
+
+    private func refuse(_ bench: Bench, for duration: Duration, peerAnswers: Bool) {
+        bench.wait(duration) {
+            bench.end(.refused)
+            if peerAnswers { bench.handle(.broker(Self.learned, .peer(.connectionConfirmed(askedAt: bench.now)))) }
+        }
     }
 
     @Test(arguments: [false, true]) func itStaysWhileItIsConnectedToAPeer(isConnected: Bool) {
@@ -45,6 +52,12 @@ struct RefusedCopyTests {
         bench.handle(.connectedPeers(0))
         bench.wait(.milliseconds(1))
         #expect(bench.detector.report(Self.learned) == nil)
+    }
+
+    @Test(arguments: [false, true]) func itStaysOnlyWhileThatPeerAnswers(peerAnswers: Bool) {
+        let bench = refused()
+        refuse(bench, for: .seconds(4), peerAnswers: peerAnswers)
+        #expect(bench.detector.report(Self.learned)?.state == (peerAnswers ? .unreachable : nil))
     }
 
     @Test func itIsBackWithAnAnswer() {

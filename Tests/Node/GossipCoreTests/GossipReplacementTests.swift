@@ -259,6 +259,21 @@ struct GossipLearnedLivenessTests {
         #expect(b.evidence.count == (hasAnswered ? 1 : 0))
     }
 
+    @Test("only a peer's answer confirms its connection to a learned broker", arguments: [false, true])
+    func confirmation(isCut: Bool) {
+        let (cluster, a, b, _) = start(.replicate, at: "b")
+        cluster.run(.seconds(6))
+        b.tables.rows[1]?.hearing.lastSign = cluster.clock(b)
+        if isCut { cluster.cut = ["b>a"] }
+        let askedAt = cluster.clock(a)
+        cluster.input(a) { $0.consult(about: master, doubt: .refused, now: askedAt) }
+        cluster.run(.seconds(1))
+        let confirmed = a.evidence.contains {
+            if case .connectionConfirmed(let time) = $0.evidence { time >= askedAt } else { false }
+        }
+        #expect(a.evidence.first?.evidence == .connection(isOpen: true) && confirmed == !isCut)
+    }
+
     @Test("light heartbeats keep a learned broker that no peer has, and are handed on", arguments: [false, true])
     func heartbeats(unregisters: Bool) {
         let (cluster, a, b, c) = start(.protect, at: "b")

@@ -97,6 +97,8 @@ struct RareSeedTests {
         (195_000_016, .protect, 430),
         // Request 217 or a wipe changes a copy, whose master then returns from a power loss with the same DataVersion.
         (197_000_307, .replicate, nil), (197_000_401, .replicate, nil),
+        // A copy is killed during a mass outage, before the node has noticed that it is cut from its peers.
+        (198_000_107, .replicate, nil),
     ]
 
     @Test(.slow, arguments: runs)

@@ -162,6 +162,9 @@ final class Consultations: GossipPart {
         for report in answer.reports where asked.contains(report.replica) {
             guard let last = instant(of: report.signs?.machineAge) else { continue }
             answers[report.replica, default: [:]][peer.name] = last
+            if learned[report.replica] != nil, witnesses.hasConnection(to: report.replica, at: peer) {
+                pass(.connectionConfirmed(askedAt: response.round.sentAt), about: report.replica)
+            }
             pass(.sign(last, portAnswer: instant(of: report.signs?.silence)), about: report.replica)
         }
     }
@@ -179,7 +182,8 @@ final class Consultations: GossipPart {
     }
 
     private func passConnection(of replica: UInt64) {
-        if learned[replica] != nil { pass(.connection(isOpen: witnesses.hasConnection(to: replica)), about: replica) }
+        guard learned[replica] != nil else { return }
+        pass(.connection(isOpen: peers.contains { witnesses.hasConnection(to: replica, at: $0) }), about: replica)
     }
 
     private func pass(_ evidence: PeerEvidence, about replica: UInt64) {

@@ -79,12 +79,10 @@ final class Witnesses: GossipPart {
 
     func lostConnection(to replica: UInt64, at peer: Peer) { evidence.disconnected(replica, at: peer.number) }
 
-    /// Whether a connected peer has last reported an open registration connection of the replica.
-    func hasConnection(to replica: UInt64) -> Bool {
-        peers.contains { peer in
-            guard peer.link != nil, let known = evidence[replica, from: peer.number] else { return false }
-            return known.isConnected && known.incarnation == peer.incarnation
-        }
+    /// Whether the peer is connected, and has last reported an open registration connection of the replica.
+    func hasConnection(to replica: UInt64, at peer: Peer) -> Bool {
+        guard peer.link != nil, let known = evidence[replica, from: peer.number] else { return false }
+        return known.isConnected && known.incarnation == peer.incarnation
     }
 
     /// Makes the evidence older by the time that a clock has lost.
