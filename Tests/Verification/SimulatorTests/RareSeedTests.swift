@@ -99,6 +99,8 @@ struct RareSeedTests {
         (197_000_307, .replicate, nil), (197_000_401, .replicate, nil),
         // A copy is killed during a mass outage, before the node has noticed that it is cut from its peers.
         (198_000_107, .replicate, nil),
+        // Request 217 arrives between the two registrations that would prove that a master has dropped a topic.
+        (200_000_559, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

@@ -67,7 +67,7 @@ final class DroppedTopicsClose: GossipCheck, Invariant {
         if delayed[key] ?? 0 < disturbed, last >= disturbed { delayed[key] = last }
         let change = max(
             master.topicsChangedAt, master.startedAt, node.startedAt, wire.registrationClosedAt, disturbed,
-            delayed[key] ?? 0)
+            delayed[key] ?? 0, lastTopicRequest(for: master, at: node))
         guard last > change + Self.underWay else { return false }
         let first = known.flatMap { $0.lowerBound > change ? $0.lowerBound : nil } ?? last
         runs[key] = first...last
@@ -79,6 +79,17 @@ final class DroppedTopicsClose: GossipCheck, Invariant {
         // The run of the look before, because a large registration is applied in steps.
         return known?.lowerBound == first
             && known?.upperBound ?? 0 > first + (cluster.options.heartbeat / 2).wholeNanoseconds + Self.underWay
+    }
+
+    /// True time of the last request 217 for the master's group; 0 without one. A broker may send it in place of a registration,
+    /// so only later registrations show its whole table.
+    private func lastTopicRequest(for master: SimulatedBroker, at node: SimulatedNode) -> Int64 {
+        watch.cluster.administrator.deeds.reduce(0) { last, deed in
+            guard deed.node == node.index, case .registerTopic(_, master.replica.name, _) = deed.command else {
+                return last
+            }
+            return max(last, deed.time, watch.cluster.truth.wire.arrival(of: deed.command) ?? 0)
+        }
     }
 
     /// The same as `openQueues`, for the topics whose proof all nodes had before a true time.
