@@ -100,10 +100,15 @@ extension CoreNode {
     ///
     /// - Parameter isFirst: false for a further source, whose images gossip gives no lease if the broker is first-hand by now.
     @discardableResult
-    func takeHandover(from source: CoreNode, isFirst: Bool = true) -> [LearnOutcome] {
+    func takeHandover(
+        from source: CoreNode, isFirst: Bool = true, only isTaken: (ReplicaIdentity) -> Bool = { _ in true }
+    )
+        -> [LearnOutcome]
+    {
         var (next, outcomes) = (UInt64(0), [LearnOutcome]())
         while let served = source.core.served(from: next) {
             next = served.number + 1
+            guard isTaken(served.summary.identity) else { continue }
             var image = ByteWriter()
             source.core.encodeServedImages(of: [served.number], into: &image)
             precondition(image.count <= served.imageBytes, "an image is longer than its bound")

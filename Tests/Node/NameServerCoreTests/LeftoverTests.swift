@@ -177,6 +177,20 @@ private func repeatTable(_ table: Registration = reduced, times: Int = 2, at nod
         #expect(node.summary(of: reduced)?.registrationHash == source.summary(of: reduced)?.registrationHash)
     }
 
+    /// The source has the master, so its image of the slave lacks Solo. The node has lost the master just before.
+    @Test func aSlavesImageLeavesTheQueuesOfAFormerMaster() {
+        let slave = reduced.with { ($0.id, $0.address, $0.actingMaster) = ("1", "10.0.0.2:10911", "false") }
+        let (source, node) = (CoreNode.protecting(), CoreNode.protecting())
+        for node in [source, node] {
+            node.register(whole)
+            node.register(slave, from: 2)
+        }
+        node.unregister()
+        let outcomes = node.takeHandover(from: source) { $0.id != 0 }
+        #expect(outcomes == [.merged])
+        #expect(node.routeData("Solo")?.queueDatas.map(\.brokerName) == ["broker-a"])
+    }
+
     /// The peer has restarted too, and has the dropped topics only from its copy of the master.
     @Test func aCopyFromAPeerThatWaitsForPiecesHasThem() throws {
         let (source, peer, node) = (start(), CoreNode.protecting(), CoreNode.protecting())

@@ -101,6 +101,8 @@ struct RareSeedTests {
         (198_000_107, .replicate, nil),
         // Request 217 arrives between the two registrations that would prove that a master has dropped a topic.
         (200_000_559, .protect, nil),
+        // A starting node loses a master, and is then handed a slave that does not register the master's newest topic.
+        (201_000_523, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

@@ -18,6 +18,8 @@ struct BrokerGroup {
     fileprivate(set) var cluster = ClusterID(number: 0)
     /// `enableActingMaster` of the last registration of any replica.
     fileprivate(set) var actsAsMaster = false
+    /// Whether a replica has had id 0, so that the queues may be that master's.
+    fileprivate(set) var hasHadMaster = false
     /// `zoneName` of the last registration of any replica.
     fileprivate(set) var zone: String?
 
@@ -135,6 +137,7 @@ struct GroupTable: ~Copyable {
         _ = removeSlots(in: id, at: tick, &names) { $0.brokerID == slot.brokerID }
         let place = groups[id.index].slots.firstIndex { slot.brokerID < $0.brokerID } ?? groups[id.index].slots.count
         groups[id.index].slots.insert(slot, at: place)
+        if slot.brokerID == 0 { groups[id.index].hasHadMaster = true }
         names.addresses.retain(slot.address)
         names.clusters.retain(slot.cluster)
         stamp(id, at: tick)

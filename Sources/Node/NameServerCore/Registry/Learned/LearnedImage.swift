@@ -145,7 +145,10 @@ struct LearnedImage {
             PermissionOrder.inherit(grants: !replica.isWiped, for: Set(adopted), of: group, &tables)
         }
         // The image of a slave has the group's topics only if its source has no master, and it does not show whether that is so.
-        guard isMaster || replica.isFromHandover && !topics.isEmpty else { return }
+        // So it removes only what other slaves have brought, and never what a master has left here.
+        guard isMaster || replica.isFromHandover && !topics.isEmpty && !tables.groups[group].hasHadMaster else {
+            return
+        }
         for topic in tables.topics(of: group, outside: named).sorted() { tables.removeQueues(of: group, from: topic) }
     }
 
