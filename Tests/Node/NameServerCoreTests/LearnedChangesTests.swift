@@ -167,6 +167,26 @@ import Testing
         }
     }
 
+    @Test func aDeletionAlsoEndsWhileTheCopySeemsDead() throws {
+        let (source, learner) = (CoreNode.tracking(), CoreNode.protecting())
+        source.register(Broker().registration)
+        fetch(from: source, to: learner)
+        _ = learner.call(RequestCode.deleteTopicInNameServer, ["topic": "T1"])
+        let copy = learner.core.brokerID(of: Broker().registration.identity)
+        let id = try #require(copy)
+        learner.detect(.connectedPeers(2))
+        for report in [
+            PeerEvidence.connection(isOpen: true), .doubt(.closed), .connectionConfirmed(askedAt: learner.now),
+        ] {
+            learner.detect(.broker(id, .peer(report)))
+        }
+        learner.pass(.seconds(66))
+        learner.scan()
+        let seemsDead = learner.core.learnedCount == 1 && learner.core.served(from: 0) == nil
+        #expect(seemsDead)
+        #expect(learner.takeDirectives().contains { if case .learnedChanged = $0 { true } else { false } })
+    }
+
     /// As in mode replicate: the registration, without what requests changed at the source.
     private func fetch(from source: CoreNode, to learner: CoreNode) {
         let tokens = source.core.firstHandTokens

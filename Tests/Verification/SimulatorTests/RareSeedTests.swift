@@ -103,6 +103,8 @@ struct RareSeedTests {
         (200_000_559, .protect, nil),
         // A starting node loses a master, and is then handed a slave that does not register the master's newest topic.
         (201_000_523, .protect, nil),
+        // The deletion of a topic on a copy ends while a peer's close has excluded that copy.
+        (202_000_089, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

@@ -122,7 +122,8 @@ extension NameServer {
     /// Excluded replicas are included, unless they are known to be dead.
     package func served(from number: UInt64) -> ServedRegistration? {
         for index in min(number, UInt64(registry.tables.live.bound))..<UInt64(registry.tables.live.bound) {
-            guard let id = registry.tables.live.inUse(LiveID(number: UInt32(index))), var served = registry.served(id)
+            guard let id = registry.tables.live.inUse(LiveID(number: UInt32(index))),
+                !registry.detector.isGone(.of(id)), var served = registry.served(id)
             else { continue }
             served.isUnderWay = registrations.entering == id
             return served

@@ -23,10 +23,9 @@ extension BrokerRegistry {
     /// The brokers that are excluded from routes.
     var excludedBrokers: [ReplicaIdentity] { detector.excluded.map { identity(of: $0) } }
 
-    /// The entry as a handover has it; nil without gossip, and if it is known to be dead.
+    /// The entry as a handover has it; nil without gossip.
     func served(_ id: LiveID) -> ServedRegistration? {
-        guard var summary = firstHand?.summary(of: id, tables), let key = imageHash, !detector.isGone(.of(id))
-        else { return nil }
+        guard var summary = firstHand?.summary(of: id, tables), let key = imageHash else { return nil }
         let image = ReplicaImage(of: id, isHandover: true, under: key, stale, tables)
         summary.registrationHash ^= image.hashChange
         summary.topicCount += image.countChange
