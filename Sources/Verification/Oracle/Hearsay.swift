@@ -228,6 +228,9 @@ package struct HearsayRules {
     package var copiedAt: Instant?
     /// By topic: the true time of its last deletion in all clusters.
     private var deletedAt: [String: Instant] = [:]
+    /// By group: the topics that only a copy can have brought when request 205 or 327 came. The model does not know whether the
+    /// group had them, and so not whether the request has set their permission.
+    var leftoversAtOrder: [String: Set<String>] = [:]
 
     /// By default a node may only leave out who is silent.
     package init(_ hearsay: Hearsay) { self.hearsay = hearsay }
@@ -248,7 +251,10 @@ package struct HearsayRules {
     /// Whether a copy may have left these queues in the group. The master's own queues are never replaced.
     func allows(leftover queues: QueueData, of topic: String, in group: BrokerGroup) -> Bool {
         let name = queues.brokerName
-        return group.data != nil && (group.topics[topic] == nil || !group.isNamedByMaster(topic))
+        let mayBeOrdered =
+            leftoversAtOrder[name]?.contains(topic) == true
+            && group.topics[topic].map(Hearsay.withoutPermission) == Hearsay.withoutPermission(queues)
+        return group.data != nil && (group.topics[topic] == nil || !group.isNamedByMaster(topic) || mayBeOrdered)
             && hearsay.hasRegistered(queues, of: topic, by: name) && copiedTopics(of: name).contains(topic)
             && hearsay.allows(permission: queues.perm, of: topic, by: name)
     }

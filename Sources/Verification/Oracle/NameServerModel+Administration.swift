@@ -20,6 +20,8 @@ extension NameServerModel {
             request["brokerName"].map { name in
                 rules?.hearsay.administered.insert(name)
                 let copies = rules?.copiedTopics(of: name) ?? []
+                let leftovers = withGroup(name) { $0.all.flatMap { copies.subtracting($0.topics.keys) } }
+                rules?.leftoversAtOrder[name, default: []].formUnion(leftovers)
                 let images = images[name]
                 func fits(_ group: BrokerGroup) -> Bool {
                     let certain = group.topics.keys.count { !group.mayLack($0, after: images) }

@@ -105,6 +105,8 @@ struct RareSeedTests {
         (201_000_523, .protect, nil),
         // The deletion of a topic on a copy ends while a peer's close has excluded that copy.
         (202_000_089, .protect, nil),
+        // A grant reaches stale queues from a handover, and the master then registers that topic under a known DataVersion.
+        (204_000_083, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)
