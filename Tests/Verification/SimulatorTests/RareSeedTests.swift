@@ -107,6 +107,8 @@ struct RareSeedTests {
         (202_000_089, .protect, nil),
         // A grant reaches stale queues from a handover, and the master then registers that topic under a known DataVersion.
         (204_000_083, .protect, nil),
+        // A node's clock pauses after a copy's light heartbeat, and a peer that has restarted reports the unregistration.
+        (206_000_472, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

@@ -107,10 +107,12 @@ final class DepartureChecks: GossipChecks, Invariant {
                 && cluster.truth.lastHeard[broker].map {
                     .nanoseconds(watch.time - $0) + slack < node.host.now - tombstone.latest
                 } == true
+            // The node cannot measure the time for which its clock has stood still.
             let isExtended =
                 learned != nil
                 && cluster.truth.views[node.index][broker].extendedAt.map {
-                    .nanoseconds(watch.time - $0) < node.host.now - tombstone.latest
+                    .nanoseconds(watch.time - $0 - watch.frozen(node.index, since: $0)) < node.host.now
+                        - tombstone.latest
                 } == true
             if isBacked || isHandedOn || isExtended { continue }
             let key = node.index * cluster.brokers.count + broker
