@@ -109,6 +109,8 @@ struct RareSeedTests {
         (204_000_083, .protect, nil),
         // A node's clock pauses after a copy's light heartbeat, and a peer that has restarted reports the unregistration.
         (206_000_472, .protect, nil),
+        // One registration of an unprobed broker resets its connection to a node, and reaches another node just afterwards.
+        (208_000_500, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

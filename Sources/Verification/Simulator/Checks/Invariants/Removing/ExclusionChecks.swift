@@ -17,6 +17,8 @@ final class NotExcludedEarly: GossipCheck, Invariant {
 
     /// The peer probes every 2 s, this node asks it every 2 s, and the checks look every second.
     private static let relay: Int64 = 6_000_000_000
+    /// What a round trip over a sound link may take.
+    private static let roundTrip: Int64 = 100_000_000
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         for broker in cluster.brokers {
@@ -63,16 +65,16 @@ final class NotExcludedEarly: GossipCheck, Invariant {
         }
         // The answer to an earlier probe does not count, and the next one takes a round trip.
         let answeredAt = wire.answeredAt ?? 0
-        return answeredAt <= reportedAt || watch.time - answeredAt < 100_000_000
+        return answeredAt <= reportedAt || watch.time - answeredAt < Self.roundTrip
             || !watch.cluster.world.isSound(node.host, broker.host)
     }
 
     /// Whether some node has had answers from the broker for long enough to have reported them.
     private func lasts(_ broker: SimulatedBroker, _ cluster: Cluster) -> Bool {
         let recent = Duration.seconds(20)
-        // Only a sign from after a doubt can end the exclusion that it has caused.
+        // Only a sign from after a doubt can end the exclusion that it has caused. A node knows its time only to a round trip.
         let reportedAt = cluster.nodes.compactMap { doubt(about: broker, at: $0) }.max()
-        let age = min(recent, reportedAt.map { .nanoseconds(watch.time - $0) } ?? recent)
+        let age = min(recent, reportedAt.map { .nanoseconds(watch.time - $0 - Self.roundTrip) } ?? recent)
         let answers =
             watch.calm.duration > Self.relay && broker.host.isOn
             && broker.host.pause == nil
