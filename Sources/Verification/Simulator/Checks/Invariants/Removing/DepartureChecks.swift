@@ -107,7 +107,7 @@ final class DepartureChecks: GossipChecks, Invariant {
                 && cluster.truth.lastHeard[broker].map {
                     .nanoseconds(watch.time - $0) + slack < node.host.now - tombstone.latest
                 } == true
-            // The node cannot measure the time for which its clock has stood still.
+            // The node cannot measure a pause of its own clock.
             let isExtended =
                 learned != nil
                 && cluster.truth.views[node.index][broker].extendedAt.map {
