@@ -90,7 +90,7 @@ extension BrokerGroup {
     }
 
     /// 2.24: it comes over an older connection than the last registration, with an older DataVersion or a former id.
-    private func isOvertaken(_ new: Registration) -> Bool {
+    func isOvertaken(_ new: Registration) -> Bool {
         guard new.mayBeOvertaken, let known = live[new.place], new.connection < known.connection else { return false }
         return new.table.version == known.version
             ? new.id != known.id : new.table.version.counter ?? .max < known.version.counter ?? .min
