@@ -111,6 +111,10 @@ struct RareSeedTests {
         (206_000_472, .protect, nil),
         // One registration of an unprobed broker resets its connection to a node, and reaches another node just afterwards.
         (208_000_500, .protect, nil),
+        // A node ignores an overtaken registration with the id of a copy, and the copy's broker then sends an increment.
+        (209_000_036, .protect, 660),
+        // A copy waits for its silent cluster, and only the node's former process has read its last heartbeat.
+        (209_000_256, .protect, nil),
     ]
 
     @Test(.slow, arguments: runs)

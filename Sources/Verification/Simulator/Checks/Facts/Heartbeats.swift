@@ -20,6 +20,8 @@ struct Heartbeats {
 
     /// By the address, which several brokers can have.
     private(set) var entries: [String: [Entry]] = [:]
+    /// By `Wire.sender`: the last heartbeat, whether the node has counted it or not.
+    private(set) var lastRead: [String: Int64] = [:]
     /// By the connection, then by the number of the request.
     private var unanswered: [UInt64: [Int32: Entry]] = [:]
     /// By a name and an id: the addresses that have claimed them. A node acknowledges the loser's registration, and ignores it.
@@ -35,6 +37,7 @@ struct Heartbeats {
             let address = header.string("brokerAddr")
         else { return }
         let time = stream.world.time
+        lastRead[Wire.sender(name, address)] = time
         guard header.code == RequestCode.registerBroker else {
             let index = entries[address]?.firstIndex { $0.broker.name == name && $0.broker.cluster == cluster }
             if let index, entries[address]?[index].isListed(at: time) == true {
@@ -83,9 +86,11 @@ struct Heartbeats {
 }
 
 extension Heartbeats.Entry {
-    /// A broker that the node has from a peer, with its last heartbeat at any node.
-    init(learned broker: ReplicaIdentity, timeout: Int64, heartbeats: [String: Int64]) {
+    /// A broker that the node has from a peer, with its last heartbeat at any node. A process that has ended may not have passed
+    /// on what it had read, so it counts only if no other has read a heartbeat.
+    init(learned broker: ReplicaIdentity, timeout: Int64, wire: Wire) {
         let sender = Wire.sender(broker.name, broker.address)
-        self.init(broker: broker, sender: sender, timeout: timeout, heardAt: heartbeats[sender] ?? 0)
+        let heardAt = wire.received.compactMap { $0.lastRead[sender] }.max() ?? wire.heartbeats[sender] ?? 0
+        self.init(broker: broker, sender: sender, timeout: timeout, heardAt: heardAt)
     }
 }

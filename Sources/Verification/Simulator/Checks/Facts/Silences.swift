@@ -34,7 +34,7 @@ final class Silences {
         let learned = (node.node?.inspectTables { $0.learnedCount == 0 ? [] : $0.learned } ?? []).map {
             Heartbeats.Entry(
                 learned: $0.summary.identity, timeout: $0.summary.timeoutMillis * 1_000_000,
-                heartbeats: truth.wire.heartbeats)
+                wire: truth.wire)
         }
         let all = truth.wire.received[node.index].entries.values.joined() + learned
         func heardAnywhereAt(_ entry: Heartbeats.Entry) -> Int64 { truth.wire.heartbeats[entry.sender] ?? 0 }
