@@ -65,11 +65,12 @@ struct Situation {
         // peers stop probing a broker that unregisters.
         let recovery = IntendedDifference.recovery.wholeNanoseconds
         let portWorked = max(wire.readAt, lastHeartbeat) < (wire.answeredAt ?? 0) + recovery
-        // A report names the broker by its last id and as a master. It needs a peer that has had contact with the
-        // broker, whose registration connection is not open, and that reaches this node.
+        // A report names the broker by its last id and as a master. It needs a peer that had contact with the broker
+        // within a timeout before the kill, whose registration connection is not open, and that reaches this node.
         let reporters = cluster.nodes.filter {
             let peer = cluster.truth.wire[$0, broker]
             return $0 !== node && (peer.registeredAt ?? peer.answeredAt) != nil && !peer.isRegistrationOpen
+                && peer.sign > killed - broker.timeout.wholeNanoseconds
         }
         let reports = reporters.compactMap { peer in
             reachesNode(peer, since: killed).map { max($0, cluster.truth.wire[peer, broker].registrationClosedAt) }
