@@ -115,6 +115,10 @@ struct RareSeedTests {
         (209_000_036, .protect, 660),
         // A copy waits for its silent cluster, and only the node's former process has read its last heartbeat.
         (209_000_256, .protect, nil),
+        // A copy is killed while its source has a half-open connection, and the other peer has removed it long before.
+        (210_000_270, .protect, nil),
+        // A node is handed a copy of a copy, whose short timeout ends before the master notices the node's power loss.
+        (210_000_431, .protect, 740),
     ]
 
     @Test(.slow, arguments: runs)
